@@ -7,7 +7,7 @@
  * one line of figures:
  *
  *     turns_per_s mean_wait_ms longest_wait_ms least_turns most_turns requests_per_turn
- *     median_wait_ms units_per_turn */
+ *     median_wait_ms units_per_turn cpu_ms_per_turn */
 #include <poll.h>
 #include <pthread.h>
 #include <stdlib.h>
@@ -106,10 +106,11 @@ static void print(long count, double seconds)
     if (turns == 0) {
         die("nobody had a turn");
     }
-    printf("%.1f %.1f %.1f %ld %ld %.2f %.1f %.2f\n", (double)turns / seconds,
+    printf("%.1f %.1f %.1f %ld %ld %.2f %.1f %.2f %.2f\n", (double)turns / seconds,
            waited / (double)turns, quantile(waits, turns, 1), least, most,
            (double)counts.requests / (double)turns, quantile(waits, turns, 0.5),
-           ((double)counts.writes + (double)counts.half_reads / 2) / (double)turns);
+           ((double)counts.writes + (double)counts.half_reads / 2) / (double)turns,
+           cpu_of_children_us() / 1e3 / (double)turns);
     free(waits);
 }
 

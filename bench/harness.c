@@ -29,6 +29,7 @@ static long long read_number(const struct standin *standin)
 void standin_start(struct standin *standin, char **arguments)
 {
     static const char ENGINE[] = "http://127.0.0.1:";
+    static const char LOCK_FILE[] = "file:";
     int in[2];
     int out[2];
 
@@ -36,10 +37,14 @@ void standin_start(struct standin *standin, char **arguments)
         *standin = (struct standin){.port = strtoll(arguments[0] + sizeof(ENGINE) - 1, NULL, 10)};
         return;
     }
+    if (strncmp(arguments[0], LOCK_FILE, sizeof(LOCK_FILE) - 1) == 0) {
+        *standin = (struct standin){.file = arguments[0] + sizeof(LOCK_FILE) - 1};
+        return;
+    }
     if (pipe(in) != 0 || pipe(out) != 0) {
         die("no pipe");
     }
-    standin->pid = fork();
+    *standin = (struct standin){.pid = fork()};
     if (standin->pid == 0) {
         (void)dup2(in[0], STDIN_FILENO);
         (void)dup2(out[1], STDOUT_FILENO);
@@ -86,6 +91,20 @@ void standin_stop(struct standin *standin)
     (void)waitpid(standin->pid, NULL, 0);
 }
 
+static ddblock_store *open_file(const char *path)
+{
+    ddblock_file_options options;
+    ddblock_store *store = NULL;
+    ddblock_error error;
+
+    ddblock_file_options_init(&options);
+    options.path = path;
+    if (ddblock_store_open_file(&options, &store, &error) != DDBLOCK_OK) {
+        die(error.message);
+    }
+    return store;
+}
+
 ddblock_store *standin_open_store(const struct standin *standin)
 {
     char endpoint[64];
@@ -93,6 +112,9 @@ ddblock_store *standin_open_store(const struct standin *standin)
     ddblock_store *store = NULL;
     ddblock_error error;
 
+    if (standin->file != NULL) {
+        return open_file(standin->file);
+    }
     (void)snprintf(endpoint, sizeof(endpoint), "http://127.0.0.1:%lld", standin->port);
     ddblock_dynamodb_options_init(&options);
     options.lock_table = "locks";
@@ -175,6 +197,11 @@ static double usage_us(int who)
 double cpu_us(void)
 {
     return usage_us(RUSAGE_SELF);
+}
+
+double cpu_of_children_us(void)
+{
+    return usage_us(RUSAGE_CHILDREN);
 }
 
 double cpu_of_others_us(void)

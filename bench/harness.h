@@ -13,13 +13,14 @@ struct standin {
     FILE *out;
     int in;
     long long port;
+    const char *file; /* the lock file that takes its place; NULL: none */
 };
 
 /* Ends the program with a sentence. */
 __attribute__((noreturn)) void die(const char *what);
 
-/* arguments: the stand-in's path, its arguments, NULL. In place of the path
- * "http://127.0.0.1:PORT": an engine that somebody else has started, which counts nothing. */
+/* arguments: the stand-in's path, its arguments, NULL. In place of the path,
+ * "http://127.0.0.1:PORT" is a running engine and "file:PATH" a lock file; they count nothing. */
 void standin_start(struct standin *standin, char **arguments);
 
 /* Its counts so far: requests answered, and units as in standin_table.h. */
@@ -50,8 +51,10 @@ double now_ms(void);
 /* Sorts them, and returns the value below which this share of them is. */
 double quantile(double *values, size_t count, double share);
 
-/* User and system time of this process, and of all its threads but the one that asks. */
+/* User and system time of this process, of the children that it has waited for, and of all its
+ * threads but the one that asks. */
 double cpu_us(void);
+double cpu_of_children_us(void);
 double cpu_of_others_us(void);
 
 /* How often a thread has gone to sleep and was woken, of all threads but the first. */

@@ -7,10 +7,10 @@
  *
  *     locks lost at_risk heartbeats cpu_us_per_heartbeat bytes_per_lock bytes_per_lock_max
  *     resident_bytes_per_lock least_remaining_ms library_cpu_ms wake_ups requests_per_heartbeat
- *     resident_mib
+ *     resident_mib acquire_us_per_lock release_us_per_lock
  *
- * CPU is user and system time of this process while it holds the locks, divided by the replies that
- * the stand-in sent meanwhile. library_cpu_ms is that of the library's threads alone, which slept
+ * CPU is user and system time of this process while it holds the locks, divided by the heartbeats
+ * that it sent meanwhile. library_cpu_ms is that of the library's threads alone, which slept
  * and were woken wake_ups times. Memory is what malloc has given out since before the first lock,
  * when as many connections had been in use as the locks need: the median and the maximum of a
  * sample each second, in some of which heartbeats wait for a connection. The resident set is
@@ -40,6 +40,8 @@ struct bench {
     long lost;
     long at_risk;
     int64_t least_remaining_ms;
+    double acquire_ms; /* for all locks */
+    double release_ms;
     double *allocated_bytes; /* at each look while they are held */
 };
 
@@ -119,14 +121,18 @@ static void acquire_some(struct bench *bench, const char *what, long first, long
 /* Acquires count locks, named by what and a number. */
 static void acquire_all(struct bench *bench, const char *what, long count)
 {
+    double began = now_ms();
+
     for (long first = 0; first < count; first += AT_ONCE) {
         acquire_some(bench, what, first, count - first < AT_ONCE ? count : first + AT_ONCE);
     }
+    bench->acquire_ms = now_ms() - began;
 }
 
 static void release_all(struct bench *bench, long count)
 {
     ddblock_error error = {.status = DDBLOCK_OK};
+    double began = now_ms();
 
     if (ddblock_client_release_all(bench->client, 60000, &error) != DDBLOCK_OK) {
         (void)fprintf(stderr, "hold_many: %s\n", error.message);
@@ -134,6 +140,7 @@ static void release_all(struct bench *bench, long count)
     for (long i = 0; i < count; i++) {
         (void)ddblock_release(bench->locks[i], NULL);
     }
+    bench->release_ms = now_ms() - began;
 }
 
 static void look(struct bench *bench)
@@ -157,19 +164,19 @@ static void print(const struct bench *bench, const struct usage *empty, const st
                   const struct usage *last)
 {
     long long replies = last->replies - first->replies;
+    long long renewals = last->renewals - first->renewals;
     double count = (double)bench->count;
     double median = quantile(bench->allocated_bytes, (size_t)bench->seconds, 0.5);
 
-    printf("%ld %ld %ld %lld %.1f %.0f %.0f %.0f %" PRId64 " %.1f %lld %.3f %.1f\n", bench->count,
-           bench->lost, bench->at_risk, replies,
-           replies > 0 ? (last->cpu_us - first->cpu_us) / (double)replies : 0.0, median / count,
+    printf("%ld %ld %ld %lld %.1f %.0f %.0f %.0f %" PRId64 " %.1f %lld %.3f %.1f %.0f %.0f\n",
+           bench->count, bench->lost, bench->at_risk, renewals,
+           renewals > 0 ? (last->cpu_us - first->cpu_us) / (double)renewals : 0.0, median / count,
            bench->allocated_bytes[bench->seconds - 1] / count,
            (last->resident_bytes - empty->resident_bytes) / count, bench->least_remaining_ms,
            (last->library_cpu_us - first->library_cpu_us) / 1000, last->wake_ups - first->wake_ups,
-           last->renewals > first->renewals
-               ? (double)replies / (double)(last->renewals - first->renewals)
-               : 0.0,
-           last->resident_bytes / 1024 / 1024);
+           renewals > 0 ? (double)replies / (double)renewals : 0.0,
+           last->resident_bytes / 1024 / 1024, bench->acquire_ms * 1e3 / count,
+           bench->release_ms * 1e3 / count);
 }
 
 static void run(struct bench *bench)
@@ -194,8 +201,8 @@ static void run(struct bench *bench)
         bench->allocated_bytes[i] = allocated_bytes() - before;
     }
     last = usage_now(bench);
-    print(bench, &empty, &first, &last);
     release_all(bench, bench->count);
+    print(bench, &empty, &first, &last);
 }
 
 int main(int argc, char **argv)

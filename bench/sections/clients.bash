@@ -25,17 +25,11 @@ measure() {
 
 # on_engine WHO: with DynamoDB Local in place of the stand-in, one for each client, since their items differ.
 on_engine() {
-    local STANDIN engine
-    coproc ENGINE { exec node test/support/engines.js "$scratch" sh -c 'echo "$DDBLOCK_TEST_DYNAMODB_ENDPOINT"; exec cat'; }
-    engine=$ENGINE_PID
-    started+=("$engine")
-    read -r STANDIN <&"${ENGINE[0]}"
-    AWS_REGION=us-east-1 AWS_ACCESS_KEY_ID=AKIDEXAMPLE AWS_SECRET_ACCESS_KEY=secret \
-        "$TOOL" table create --endpoint "$STANDIN" locks >"$scratch/created"
+    engine_open
+    local STANDIN=$endpoint
     beside "$1" cycles 1000 0 >"$scratch/warm" # for the engine, which runs on Java
     figures "clients-engine-$1" beside "$1" cycles 500 0
-    kill "$engine"
-    wait "$engine" 2>/dev/null || true
+    engine_close
 }
 
 header_of_clients() {
@@ -94,7 +88,7 @@ measure_clients() {
         done
     done
     measure_waiting
-    if ! $smoke && has_npm && has_java; then # the engine takes long to start
+    if has_engine; then
         for who in "${clients[@]}"; do
             on_engine "$who"
         done

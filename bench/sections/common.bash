@@ -125,6 +125,34 @@ title() {
     floor_socket) echo 'a bare socket, the same bytes' ;;
     esac
 }
+
+# use_endpoint URL: sends the tool there, with made-up credentials.
+use_endpoint() {
+    endpoint=$1
+    export AWS_ENDPOINT_URL_DYNAMODB=$endpoint AWS_REGION=us-east-1
+    export AWS_ACCESS_KEY_ID=AKIDEXAMPLE AWS_SECRET_ACCESS_KEY=secret
+}
+
+# DynamoDB Local takes too long to start for --smoke.
+has_engine() {
+    ! $smoke && has_npm && has_java
+}
+
+# engine_open: DynamoDB Local with an empty table "locks", in the environment.
+engine_open() {
+    local url
+    coproc ENGINE { exec node test/support/engines.js "$scratch" sh -c 'echo "$DDBLOCK_TEST_DYNAMODB_ENDPOINT"; exec cat'; }
+    engine_pid=$ENGINE_PID
+    started+=("$engine_pid")
+    read -r url <&"${ENGINE[0]}"
+    use_endpoint "$url"
+    "$TOOL" table create --endpoint "$endpoint" locks >"$scratch/created"
+}
+engine_close() {
+    kill "$engine_pid"
+    wait "$engine_pid" 2>/dev/null || true
+}
+
 # standin_open: a stand-in for the tool, in the environment; standin_count prints
 # "requests write_units half_read_units" since the last time.
 standin_open() {
@@ -132,9 +160,7 @@ standin_open() {
     standin_pid=$STANDIN_PROCESS_PID
     started+=("$standin_pid")
     read -r port <&"${STANDIN_PROCESS[0]}"
-    endpoint=http://127.0.0.1:$port
-    export AWS_ENDPOINT_URL_DYNAMODB=$endpoint AWS_REGION=us-east-1
-    export AWS_ACCESS_KEY_ID=AKIDEXAMPLE AWS_SECRET_ACCESS_KEY=secret
+    use_endpoint "http://127.0.0.1:$port"
     standin_before='0 0 0'
 }
 standin_count() {

@@ -179,13 +179,13 @@ section_file() {
     forget 'file-*'
     for ((round = 0; round < ROUNDS; round++)); do
         rm -f "$scratch"/floor* "$scratch"/ours*
-        figures file-ours "$PROGRAMS/cycles" --file "$scratch/ours.db" "$cycles"
+        figures file-ours "$PROGRAMS/cycles" "file:$scratch/ours.db" "$cycles"
         figures file-floor "$PROGRAMS/sqlite_floor" "$scratch/floor.db" "$cycles"
     done
     echo '| | time of an acquisition and release | least–most | CPU | fsyncs |'
     echo '| --- | --- | --- | --- | --- |'
     if has_command strace; then
-        syncs_for_one file-syncs-ours "$PROGRAMS/cycles" --file "$scratch/sync.db"
+        syncs_for_one file-syncs-ours "$PROGRAMS/cycles" "file:$scratch/sync.db"
         syncs_for_one file-syncs-floor "$PROGRAMS/sqlite_floor" "$scratch/sync.db"
     else
         : | tee "$DATA/file-syncs-ours" >"$DATA/file-syncs-floor" # nothing measured
