@@ -273,14 +273,15 @@ static void print(struct list *list, const struct listing *listing, bool is_firs
     }
 }
 
-/* Lists the locks in parts: the memory that they take has a limit, and so has the order. */
+/* Lists the locks in parts: the memory that they take has a limit, and so has the order. Reading
+ * a table costs money, so it stops when the output cannot be written. */
 static ddblock_status list_all(struct list *list, ddblock_store *store, ddblock_error *error)
 {
     ddblock_list *locks = NULL;
     bool more = true;
     ddblock_status status = listing_open(store, &list->filter, &locks, error);
 
-    for (bool first = true; status == DDBLOCK_OK && more; first = false) {
+    for (bool first = true; status == DDBLOCK_OK && more && !ferror(stdout); first = false) {
         struct listing part = {0};
 
         status = listing_read_part(&part, locks, &list->filter, &more, error);

@@ -180,7 +180,9 @@ ddblock_status listing_read(struct listing *listing, ddblock_store *store,
         status = listing_read_part(listing, list, filter, &more, error);
     }
     ddblock_list_close(list);
-    return more ? usage_error(error, "%d locks or more are too many to watch: choose some",
+    return more ? usage_error(error,
+                              "%d locks or more are too many to watch: name some, as in \"watch "
+                              "LOCK ...\" or \"list --stale --prefix TEXT\"",
                               LISTING_MAX)
                 : status;
 }
