@@ -295,7 +295,9 @@ static void fail_unsent(struct loop *loop, struct task *task, ddblock_status sta
         (void)snprintf(reply.message, sizeof(reply.message), "no memory for a request");
     } else {
         (void)snprintf(reply.message, sizeof(reply.message),
-                       "all %zu connections to the store are busy", loop->store->capacity);
+                       "the store is too slow for this many locks: it is busy with %zu requests, "
+                       "the most that it takes at once",
+                       loop->store->capacity);
     }
     (void)step(loop, task, EVENT_REPLY, &reply);
 }

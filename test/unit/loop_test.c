@@ -131,8 +131,11 @@ static void probe_init(struct probe *probe, const struct lock_id *id, const void
     };
     struct machine_patience patience = {.by_time = true, .limit = DURATION_FOREVER};
 
-    *probe = (struct probe){
-        .task = {.operations = &probe_operations, .scope = scope, .name = id, .id = id, .owner = "probe"}};
+    *probe = (struct probe){.task = {.operations = &probe_operations,
+                                     .scope = scope,
+                                     .name = id,
+                                     .id = id,
+                                     .owner = "probe"}};
     machine_init(&probe->machine, &config, &patience);
 }
 
@@ -256,7 +259,8 @@ TEST_WITH(what_waits_too_long_fails_unsent, set_up, tear_down)
     assert_int_equal(probes[2].machine.last_failure, DDBLOCK_UNAVAILABLE);
     assert_int_equal(probes[2].machine.mine.count, 0); /* no doubt */
     assert_int_equal(probes[0].machine.mine.count, 1); /* a doubt */
-    assert_string_equal(probes[2].message, "all 2 connections to the store are busy");
+    assert_string_equal(probes[2].message, "the store is too slow for this many locks: it is busy "
+                                           "with 2 requests, the most that it takes at once");
 }
 
 TEST_WITH(without_memory_a_request_fails_unsent, set_up, tear_down)
