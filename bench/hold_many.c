@@ -1,9 +1,11 @@
 /* hold_many.c - holds many locks in one process for a while, and measures the cost.
  *
- *     hold_many STANDIN LOCKS SECONDS [DELAY_MS [LOST_PERMILLE [LEASE_MS HEARTBEAT_MS]]]
+ *     hold_many STANDIN LOCKS SECONDS [DELAY_MS [LOST_PERMILLE [LEASE_MS HEARTBEAT_MS
+ * [SPREAD_MS]]]]
  *
  * Starts the stand-in, acquires LOCKS locks (by default with a lease of 10 s and a heartbeat of
- * 3 s) on one engine thread, holds them for SECONDS, and prints one line of figures:
+ * 3 s) on one engine thread, as fast as it can or evenly over SPREAD_MS, holds them for SECONDS,
+ * and prints one line of figures:
  *
  *     locks lost at_risk heartbeats cpu_us_per_heartbeat bytes_per_lock bytes_per_lock_max
  *     resident_bytes_per_lock least_remaining_ms library_cpu_ms wake_ups requests_per_heartbeat
@@ -37,6 +39,7 @@ struct bench {
     ddblock_lock **locks;
     long count;
     long seconds;
+    double spread_ms;
     long lost;
     long at_risk;
     int64_t least_remaining_ms;
@@ -124,6 +127,11 @@ static void acquire_all(struct bench *bench, const char *what, long count)
     double began = now_ms();
 
     for (long first = 0; first < count; first += AT_ONCE) {
+        double early_ms = began + bench->spread_ms * (double)first / (double)count - now_ms();
+
+        if (early_ms > 0) {
+            (void)poll(NULL, 0, (int)early_ms);
+        }
         acquire_some(bench, what, first, count - first < AT_ONCE ? count : first + AT_ONCE);
     }
     bench->acquire_ms = now_ms() - began;
@@ -212,10 +220,11 @@ int main(int argc, char **argv)
 
     if (argc < 4) {
         die("usage: hold_many STANDIN LOCKS SECONDS [DELAY_MS [LOST_PERMILLE [LEASE_MS "
-            "HEARTBEAT_MS]]]");
+            "HEARTBEAT_MS [SPREAD_MS]]]]");
     }
     bench.count = strtol(argv[2], NULL, 10);
     bench.seconds = strtol(argv[3], NULL, 10);
+    bench.spread_ms = argc > 8 ? strtod(argv[8], NULL) : 0;
     bench.allocated_bytes = calloc((size_t)bench.seconds + 1, sizeof(double));
     if (bench.count < 1 || bench.seconds < 1 || bench.allocated_bytes == NULL) {
         die("LOCKS and SECONDS must be at least 1");

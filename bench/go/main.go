@@ -277,7 +277,7 @@ func (s *standin) contend(contenders, seconds int) {
 			waits = append(waits, time.Since(asked))
 			time.Sleep(5 * time.Millisecond)
 			release(clients[i], lock)
-			time.Sleep(5 * time.Millisecond)
+			time.Sleep(time.Duration(rand.IntN(11)) * time.Millisecond)
 		}
 		return waits
 	})

@@ -271,7 +271,7 @@ public final class Peer {
                 waits.add(now() - asked);
                 Thread.sleep(5);
                 client.releaseLock(lock);
-                Thread.sleep(5);
+                Thread.sleep(ThreadLocalRandom.current().nextInt(11));
             }
             return waits;
         });

@@ -4,12 +4,12 @@
  *     node bench/node/peer.js CLIENT STANDIN heartbeats LOCKS SECONDS [DELAY_MS]
  *     node bench/node/peer.js CLIENT STANDIN next LOCKS ROUNDS LEASE_MS DELAY_MS SAMPLES
  *     node bench/node/peer.js CLIENT STANDIN crash LOCKS LEASE_MS DELAY_MS SAMPLES
- *     node bench/node/peer.js CLIENT STANDIN contend CONTENDERS SECONDS DELAY_MS
+ *     node bench/node/peer.js CLIENT STANDIN contend CONTENDERS SECONDS DELAY_MS [LEASE_MS HOLD_MS REST_MS]
  *     node bench/node/peer.js CLIENT http://… run COMMAND…
  *
  * CLIENT is npm (dynamodb-lock-client 0.7.3 on AWS SDK 2, which keeps its connections) or drop-in
- * (bindings/node, built in place, or $DDBLOCK_NODE_PACKAGE; only for cycles). Each prints one line of
- * figures, named where it is printed. */
+ * (bindings/node, built in place, or $DDBLOCK_NODE_PACKAGE; only for cycles and contend). Each prints one
+ * line of figures, named where it is printed. */
 "use strict";
 
 const { spawn, spawnSync } = require("child_process");
@@ -245,15 +245,16 @@ async function crash(standin, locks, leaseMs, file)
     printSamples(samples, samples.reduce((sum, ms) => sum + ms), difference(await standin.counts(), before), file);
 }
 
-/* turns_per_s mean_wait_ms longest_wait_ms least_turns most_turns requests_per_turn, as of contend.c */
-async function contend(standin, contenders, seconds)
+/* turns_per_s mean_wait_ms longest_wait_ms least_turns most_turns requests_per_turn median_wait_ms
+ * units_per_turn, as of contend.c */
+async function contend(standin, contenders, seconds, leaseMs = 3000, holdMs = 5, restMs = 5)
 {
     const began = now();
     const ends = began + seconds * 1000;
     const waits = [];
     const turns = await Promise.all(Array.from({ length: contenders }, async () =>
     {
-        const client = openClient(standin, 3000);
+        const client = openClient(standin, leaseMs);
         let count = 0;
         while (now() < ends)
         {
@@ -261,17 +262,18 @@ async function contend(standin, contenders, seconds)
             const lock = await acquire(client, "lock");
             waits.push(now() - asked);
             count++;
-            await sleep(5);
+            await sleep(holdMs);
             await release(lock);
-            await sleep(5);
+            await sleep(Math.floor(Math.random() * (2 * restMs + 1)));
         }
         return count;
     }));
     const took = (now() - began) / 1000;
-    const { requests } = await standin.counts();
+    const { requests, writes, halfReads } = await standin.counts();
     const mean = waits.reduce((a, b) => a + b) / waits.length;
     console.log([waits.length / took, mean, quantile(waits, 1)].map(x => x.toFixed(1)).join(" "),
-        Math.min(...turns), Math.max(...turns), (requests / waits.length).toFixed(2));
+        Math.min(...turns), Math.max(...turns), (requests / waits.length).toFixed(2),
+        quantile(waits, 0.5).toFixed(1), ((writes + halfReads / 2) / waits.length).toFixed(2));
 }
 
 /* As a wrapper in Node would do it: acquire, run a command, release. */
@@ -293,7 +295,7 @@ async function main()
         next: () => next(standin, a, b, c, ARGUMENTS[4]),
         crash: () => crash(standin, a, b, ARGUMENTS[3]),
         hold: () => hold(standin, a, b),
-        contend: () => contend(standin, a, b),
+        contend: () => contend(standin, a, b, ...ARGUMENTS.slice(3).map(Number)),
         run: () => run(standin, ARGUMENTS)
     };
 

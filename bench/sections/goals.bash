@@ -47,6 +47,11 @@ section_goals() {
         goal 'CPU per heartbeat, 10,000 locks, replies at once' 'at most 60 µs' "$figure µs" "$figure <= 60"
         goal '… replies after 20 ms' 'at most 60 µs' "$other µs" "$other <= 60"
     fi
+    if measured replies-{even,fast}-{0,20}; then
+        figure=$(ratio replies-even-20 replies-even-0 5) other=$(ratio replies-fast-20 replies-fast-0 5)
+        goal '… after 20 ms against at once, locks acquired evenly' 'at most 1.15' "$figure" "$figure <= 1.15"
+        goal '… locks acquired as fast as possible' 'at most 1.15' "$other" "$other <= 1.15"
+    fi
     if measured file-ours file-floor file-syncs-ours; then
         figure=$(cat "$DATA/file-syncs-ours")
         goal 'file store, an acquisition and release: fsyncs' 'at most 3' "$figure" "$figure <= 3"

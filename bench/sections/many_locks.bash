@@ -29,6 +29,29 @@ section_held() {
     let_sleep
 }
 
+# row_of_replies TITLE NAME SPREAD_MS
+row_of_replies() {
+    local round delay name=replies-$2
+    for ((round = 0; round < ROUNDS; round++)); do
+        for delay in 0 20; do
+            figures "$name-$delay" "$PROGRAMS/hold_many" "$STANDIN" "$(count 10000 20)" "$(count 9 1)" "$delay" 0 \
+                10000 "$(count 3000 100)" "$3"
+        done
+    done
+    printf '| %s | %s µs | %s µs | %s |\n' "$1" "$(median "$name-0" 5)" "$(median "$name-20" 5)" "$(ratio "$name-20" "$name-0" 5)"
+}
+
+section_replies() {
+    forget 'replies-*'
+    keep_awake
+    echo '| the locks were acquired | replies at once | replies after 20 ms | ratio |'
+    echo '| --- | --- | --- | --- |'
+    row_of_replies 'evenly over one heartbeat period' even 2850
+    row_of_replies 'as fast as possible' fast 0
+    let_sleep
+    load
+}
+
 # A lease of 24 days, and a heartbeat after eight.
 section_idle() {
     local line seconds

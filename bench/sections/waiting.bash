@@ -33,7 +33,17 @@ section_contend() {
         figures "contend-processes-$contenders" "$PROGRAMS/contend" "$STANDIN" "$contenders" 1 "$seconds" 0 3000 5 5
         row_of_contention "$contenders processes" "contend-processes-$contenders"
     done
+    for contenders in $(count '8 64' 2); do # the poll period is a fortieth of the lease
+        figures "contend-slow-$contenders" "$PROGRAMS/contend" "$STANDIN" "$contenders" 1 "$seconds" 0 40000 5 5
+        row_of_contention "$contenders processes, poll period 1 s" "contend-slow-$contenders"
+    done
     load
+}
+
+# row_of_short TITLE REST_MS COMMAND…
+row_of_short() {
+    "${@:3}" "$(count 30 1)" 4 10000 50 "$2" |
+        awk -v title="$1" '{ printf "| %s | %s | %s ms | %s ms | %s ms | %s |\n", title, $1, $7, $2, $3, $8 }'
 }
 
 # Many critical sections last milliseconds: far less than a poll period.
@@ -42,9 +52,13 @@ section_short() {
     echo '| pause between two acquisitions, on average | turns a second | median wait | mean wait | longest wait | capacity units a turn |'
     echo '| --- | --- | --- | --- | --- | --- |'
     for rest in $(count '5 200 1000' 5); do
-        figures "short-$rest" "$PROGRAMS/contend" "$STANDIN" 8 1 "$(count 30 1)" 4 10000 50 "$rest"
-        awk -v rest="$rest" 'END { printf "| %s ms | %s | %s ms | %s ms | %s ms | %s |\n", rest, $1, $7, $2, $3, $8 }' "$DATA/short-$rest"
+        row_of_short "$rest ms" "$rest" "$PROGRAMS/contend" "$STANDIN" 8 1
     done
+    if has_drop_in; then
+        row_of_short '200 ms, eight clients of the drop-in for Node.js' 200 peer drop-in "$STANDIN" contend 8
+    else
+        skipped 'the drop-in for Node.js, which needs Node.js 18 and its headers'
+    fi
     load
 }
 
