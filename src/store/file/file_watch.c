@@ -56,6 +56,11 @@ void file_watches_finish(struct file_watches *watches)
         }
     }
     if (watches->fd >= 0) {
+        /* A cancelled thread may have had the turn. Closing would leave it to a forked child: such
+         * locks last until the last close of the open file description (fcntl(2)). */
+        struct flock all = {.l_type = F_UNLCK, .l_whence = SEEK_SET};
+
+        (void)fcntl(watches->fd, F_OFD_SETLK, &all);
         (void)close(watches->fd);
     }
 }
