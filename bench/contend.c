@@ -1,6 +1,6 @@
 /* contend.c - many processes, or many threads of one, contend for one lock.
  *
- *     contend STANDIN PROCESSES THREADS SECONDS DELAY_MS LEASE_MS HOLD_MS REST_MS
+ *     contend STANDIN PROCESSES THREADS SECONDS DELAY_MS LEASE_MS HOLD_MS REST_MS [POLL_MS]
  *
  * Each contender acquires the lock, holds it for HOLD_MS, releases it, does something else for up
  * to twice REST_MS, and begins again, for SECONDS. The threads of a process share a client. Prints
@@ -29,6 +29,7 @@ struct contender {
 struct contest {
     long threads;
     long lease_ms;
+    int64_t poll_ms;
     int hold_ms;
     int rest_ms;
     double ends_ms;
@@ -66,6 +67,7 @@ static void run(struct contender *contenders)
     ddblock_client_options_init(&options);
     options.owner = "bench";
     options.lease_duration_ms = contest->lease_ms;
+    options.poll_period_ms = contest->poll_ms;
     if (ddblock_client_open(store, &options, &client, NULL) != DDBLOCK_OK) {
         die("no memory");
     }
@@ -116,12 +118,13 @@ static void print(long count, double seconds)
 
 int main(int argc, char **argv)
 {
-    long processes = argc == 9 ? strtol(argv[2], NULL, 10) : 0;
-    long threads = argc == 9 ? strtol(argv[3], NULL, 10) : 0;
+    long processes = argc >= 9 ? strtol(argv[2], NULL, 10) : 0;
+    long threads = argc >= 9 ? strtol(argv[3], NULL, 10) : 0;
     double began;
 
     if (processes < 1 || threads < 1 || processes * threads > CONTENDERS_MAX) {
-        die("usage: contend STANDIN PROCESSES THREADS SECONDS DELAY_MS LEASE_MS HOLD_MS REST_MS");
+        die("usage: contend STANDIN PROCESSES THREADS SECONDS DELAY_MS LEASE_MS HOLD_MS REST_MS "
+            "[POLL_MS]");
     }
     contest = mmap(NULL, sizeof(*contest), PROT_READ | PROT_WRITE,
                    MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
@@ -132,6 +135,7 @@ int main(int argc, char **argv)
     contest->lease_ms = strtol(argv[6], NULL, 10);
     contest->hold_ms = (int)strtol(argv[7], NULL, 10);
     contest->rest_ms = (int)strtol(argv[8], NULL, 10);
+    contest->poll_ms = argc > 9 ? strtoll(argv[9], NULL, 10) : DDBLOCK_AUTO;
     standin_start(&standin, (char *[]){argv[1], argv[5], NULL});
     began = now_ms();
     contest->ends_ms = began + strtod(argv[4], NULL) * 1e3;

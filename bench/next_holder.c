@@ -1,20 +1,20 @@
 /* next_holder.c - how long it takes from one holder to the next, of two that share no memory.
  *
- *     next_holder STANDIN LOCKS ROUNDS LEASE_MS POLL_MS DELAY_MS [SAMPLES]     after a release
- *     next_holder --crash STANDIN LOCKS LEASE_MS POLL_MS DELAY_MS [SAMPLES]    after a kill -9
+ *     next_holder STANDIN LOCKS ROUNDS LEASE_MS POLL_MS DELAY_MS [SAMPLES [HOLD_MS]]
+ *     next_holder --crash STANDIN LOCKS LEASE_MS POLL_MS DELAY_MS [SAMPLES [HOLD_MS]]
  *
  * POLL_MS -1 is the default. Each lock has a holder and a waiter; holders and waiters have a store
  * each, so that they meet in the stand-in alone (after a crash: holders are another process). A
- * round: the holder acquires, the waiter begins to wait, the holder releases after a random time.
- * Prints one line of figures:
+ * round: the holder acquires, the waiter begins to wait, the holder releases after one to three
+ * times HOLD_MS (default: the poll period). With --crash it is killed after HOLD_MS (default: three
+ * leases). Prints one line of figures:
  *
  *     samples median_ms p99_ms longest_ms read_units_per_s write_units
  *
  * The time is that from the call of release, or the kill, to the waiter's acquisition. The read
- * units are for each second that one waiter waits (after a crash: from the kill on, when it has
- * waited for three leases); the write units of one acquisition that waited
- * (not after a crash, where heartbeats are among them: -1). Each sample is a line of the file
- * SAMPLES. */
+ * units are for each second that one waiter waits (after a crash: from the kill on); the write
+ * units of one acquisition that waited (not after a crash, where heartbeats are among them: -1).
+ * Each sample is a line of the file SAMPLES. */
 #include <inttypes.h>
 #include <poll.h>
 #include <pthread.h>
@@ -32,7 +32,7 @@ struct bench {
     ddblock_client *waiter;
     size_t locks;
     size_t rounds;
-    int64_t poll_ms; /* as it is, also by default */
+    int64_t hold_ms;
     double *samples; /* a row for each lock */
     double *waits;
 };
@@ -55,6 +55,7 @@ static ddblock_client *open_client(const struct standin *standin, ddblock_store 
     ddblock_client_options_init(&options);
     options.owner = "bench";
     options.lease_duration_ms = lease_ms;
+    options.heartbeat_period_ms = lease_ms * 3 / 10; /* as for the other clients */
     options.poll_period_ms = poll_ms >= 0 ? poll_ms : DDBLOCK_AUTO;
     if (ddblock_client_open(*ret_store, &options, &client, &error) != DDBLOCK_OK) {
         die(error.message);
@@ -70,7 +71,7 @@ static void *take_rounds(void *argument)
 
     for (size_t i = 0; i < bench->rounds; i++) {
         size_t sample = pair->index * bench->rounds + i;
-        int64_t hold_ms = bench->poll_ms + rand_r(&seed) % (2 * bench->poll_ms + 1);
+        int64_t hold_ms = bench->hold_ms + rand_r(&seed) % (2 * bench->hold_ms + 1);
         ddblock_lock *held = begin_lock(bench->holder, "lock", (long)pair->index);
         ddblock_lock *waiting;
         double began;
@@ -218,8 +219,7 @@ static void after_crash(struct bench *bench, char *lease, const char *path)
     for (size_t i = 0; i < bench->locks; i++) {
         waiting[i] = begin_lock(bench->waiter, "lock", (long)i);
     }
-    /* Long enough for heartbeats to drift apart, and for the wait to be a long one. */
-    (void)poll(NULL, 0, (int)strtol(lease, NULL, 10) * 3);
+    (void)poll(NULL, 0, (int)bench->hold_ms);
     before = standin_counts(&bench->standin);
     killed = now_ms();
     (void)kill(holder, SIGKILL);
@@ -237,27 +237,35 @@ int main(int argc, char **argv)
     struct bench bench = {.rounds = 1};
     ddblock_store *stores[2] = {NULL, NULL};
     int64_t lease_ms;
+    int64_t poll_ms;
 
     if (argc > 4 && strcmp(argv[1], "--hold") == 0) {
         return hold(argv + 2);
     }
     if (argc < 7) {
-        die("usage: next_holder STANDIN LOCKS ROUNDS LEASE_MS POLL_MS DELAY_MS [SAMPLES], or "
-            "next_holder --crash STANDIN LOCKS LEASE_MS POLL_MS DELAY_MS [SAMPLES]");
+        die("usage: next_holder STANDIN LOCKS ROUNDS LEASE_MS POLL_MS DELAY_MS [SAMPLES "
+            "[HOLD_MS]], or "
+            "next_holder --crash STANDIN LOCKS LEASE_MS POLL_MS DELAY_MS [SAMPLES [HOLD_MS]]");
     }
     bench.locks = strtoul(arguments[1], NULL, 10);
     bench.rounds = crash ? 1 : strtoul(arguments[2], NULL, 10);
     lease_ms = strtoll(arguments[after], NULL, 10);
-    bench.poll_ms = strtoll(arguments[after + 1], NULL, 10);
+    poll_ms = strtoll(arguments[after + 1], NULL, 10);
     bench.samples = calloc(bench.locks * bench.rounds + 1, sizeof(double));
     bench.waits = calloc(bench.locks * bench.rounds + 1, sizeof(double));
     if (bench.samples == NULL || bench.waits == NULL) {
         die("no memory");
     }
     standin_start(&bench.standin, (char *[]){arguments[0], arguments[after + 2], NULL});
-    bench.holder = open_client(&bench.standin, &stores[0], lease_ms, bench.poll_ms);
-    bench.waiter = open_client(&bench.standin, &stores[1], lease_ms, bench.poll_ms);
-    bench.poll_ms = bench.poll_ms >= 0 ? bench.poll_ms : lease_ms / 40;
+    bench.holder = open_client(&bench.standin, &stores[0], lease_ms, poll_ms);
+    bench.waiter = open_client(&bench.standin, &stores[1], lease_ms, poll_ms);
+    if (argc > 8) {
+        bench.hold_ms = strtoll(arguments[after + 4], NULL, 10);
+    } else if (crash) {
+        bench.hold_ms = 3 * lease_ms;
+    } else {
+        bench.hold_ms = poll_ms >= 0 ? poll_ms : lease_ms / 40;
+    }
     if (crash) {
         after_crash(&bench, arguments[after], arguments[after + 3]);
     } else {

@@ -173,7 +173,7 @@ function plotNextHolder()
         .filter(([samples]) => samples.length > 0);
     const ticks = [[1, "1 ms"], [10, "10 ms"], [100, "100 ms"], [1000, "1 s"], [10000, "10 s"]];
     const { at, parts } = frame({
-        title: "From a release to the next holder, a lease of 10 s",
+        title: "From a release to the next holder, after a short wait",
         x: { title: "time since the release", from: 1, to: 30000, log: true, ticks },
         y: { title: "share of the waiters that have the lock", from: 0, to: 1,
             ticks: [[0, "0"], [0.25, "25 %"], [0.5, "50 %"], [0.75, "75 %"], [1, "100 %"]] }
@@ -214,7 +214,7 @@ function plotHour()
         return;
     }
     parts.push(curve(at, formula(lease => 3600 / (0.95 * lease / 3)), OURS),
-        curve(at, formula(lease => 3600 / (lease / 40) / 2), OURS_TOO, true),
+        curve(at, formula(lease => 3600 / (3 * lease / 40) / 2), OURS_TOO, true),
         dots(at, writes, OURS), dots(at, reads, OURS_TOO),
         ...legend(360, 74, [["held: write units", OURS], ["waited for: read units", OURS_TOO, true]]),
         text(360, 120, "lines: the formula; dots: measured"));

@@ -199,7 +199,7 @@ func (s *standin) printSamples(samples []sample, before counts, file string) {
 		quantile(after, 1), float64(s.since(before).halfReads)/2/waited.Seconds())
 }
 
-func (s *standin) next(locks, rounds int, lease time.Duration, file string) {
+func (s *standin) next(locks, rounds int, lease, hold time.Duration, file string) {
 	holder, waiter := s.openClient(lease), s.openClient(lease)
 	before := s.since(counts{})
 	samples := forEach(locks, func(i int) []sample {
@@ -214,7 +214,7 @@ func (s *standin) next(locks, rounds int, lease time.Duration, file string) {
 				release(waiter, lock)
 				acquired <- at
 			}()
-			time.Sleep(time.Duration(float64(lease) / 40 * (1 + 2*rand.Float64())))
+			time.Sleep(time.Duration(float64(hold) * (1 + 2*rand.Float64())))
 			released := time.Now()
 			release(holder, held)
 			at := <-acquired
@@ -233,7 +233,7 @@ func (s *standin) hold(locks int, lease time.Duration) {
 	time.Sleep(10 * time.Minute)
 }
 
-func (s *standin) crash(locks int, lease time.Duration, file string) {
+func (s *standin) crash(locks int, lease, hold time.Duration, file string) {
 	holder := exec.Command(os.Args[0], s.endpoint, "hold", strconv.Itoa(locks), strconv.Itoa(int(lease.Milliseconds())))
 	holder.Stderr = os.Stderr
 	lines := bufio.NewReader(must(holder.StdoutPipe()))
@@ -242,12 +242,13 @@ func (s *standin) crash(locks int, lease time.Duration, file string) {
 	client := s.openClient(lease)
 	var before counts
 	killed := make(chan time.Time, 1)
-	time.AfterFunc(3*lease, func() {
+	time.AfterFunc(hold, func() {
 		before = s.since(counts{})
 		killed <- time.Now()
 		check(holder.Process.Kill())
 	})
 	acquired := forEach(locks, func(i int) time.Time {
+		time.Sleep(rand.N(time.Second)) // out of step with the heartbeats
 		lock := acquire(client, lockName(i))
 		at := time.Now()
 		release(client, lock)
@@ -297,7 +298,7 @@ func (s *standin) contend(contenders, seconds int) {
 func main() {
 	work, rest := os.Args[2], os.Args[3:]
 	number := func(i int) int { return must(strconv.Atoi(rest[i])) }
-	lease := func(i int) time.Duration { return time.Duration(number(i)) * time.Millisecond }
+	duration := func(i int) time.Duration { return time.Duration(number(i)) * time.Millisecond }
 	delay := "0"
 	if at, ok := map[string]int{"cycles": 1, "heartbeats": 2, "next": 3, "crash": 2, "contend": 2}[work]; ok && at < len(rest) {
 		delay = rest[at]
@@ -310,11 +311,11 @@ func main() {
 	case "heartbeats":
 		s.heartbeats(number(0), number(1))
 	case "next":
-		s.next(number(0), number(1), lease(2), rest[4])
+		s.next(number(0), number(1), duration(2), duration(5), rest[4])
 	case "hold":
-		s.hold(number(0), lease(1))
+		s.hold(number(0), duration(1))
 	case "crash":
-		s.crash(number(0), lease(1), rest[3])
+		s.crash(number(0), duration(1), duration(4), rest[3])
 	case "contend":
 		s.contend(number(0), number(1))
 	default:

@@ -199,7 +199,7 @@ public final class Peer {
         Files.write(Path.of(file), times.stream().map(ms -> String.format(Locale.ROOT, "%.1f", ms)).toList());
     }
 
-    private void next(int locks, int rounds, int leaseMs, String file) throws Exception {
+    private void next(int locks, int rounds, int leaseMs, String file, int holdMs) throws Exception {
         AmazonDynamoDBLockClient holder = openClient(leaseMs);
         AmazonDynamoDBLockClient waiter = openClient(leaseMs);
         Counts before = standin.counts();
@@ -214,7 +214,7 @@ public final class Peer {
                     waiter.releaseLock(lock);
                     return new double[] {at, at - began};
                 });
-                Thread.sleep((long) (leaseMs / 40.0 * (1 + 2 * ThreadLocalRandom.current().nextDouble())));
+                Thread.sleep((long) (holdMs * (1 + 2 * ThreadLocalRandom.current().nextDouble())));
                 double released = now();
                 holder.releaseLock(held);
                 double[] sample = waiting.get();
@@ -234,19 +234,20 @@ public final class Peer {
         TimeUnit.MINUTES.sleep(10);
     }
 
-    private void crash(int locks, int leaseMs, String file) throws Exception {
+    private void crash(int locks, int leaseMs, String file, int holdMs) throws Exception {
         Process holder = new ProcessBuilder(ProcessHandle.current().info().command().orElseThrow(), "-cp",
                 System.getProperty("java.class.path"), "Peer", standin.endpoint, "hold", Integer.toString(locks),
                 Integer.toString(leaseMs)).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         holder.inputReader().readLine();
         AmazonDynamoDBLockClient client = openClient(leaseMs);
         Future<List<Double>> waiting = THREADS.submit(() -> forEach(locks, i -> () -> {
+            Thread.sleep(ThreadLocalRandom.current().nextInt(1000)); /* out of step with the heartbeats */
             LockItem lock = acquire(client, "lock-" + i);
             double at = now();
             client.releaseLock(lock);
             return at;
         }));
-        Thread.sleep(leaseMs * 3L);
+        Thread.sleep(holdMs);
         Counts before = standin.counts();
         double killed = now();
         holder.destroyForcibly();
@@ -294,9 +295,10 @@ public final class Peer {
         switch (work) {
             case "cycles" -> peer.cycles(number.applyAsInt(0));
             case "heartbeats" -> peer.heartbeats(number.applyAsInt(0), number.applyAsInt(1));
-            case "next" -> peer.next(number.applyAsInt(0), number.applyAsInt(1), number.applyAsInt(2), text.apply(4));
+            case "next" -> peer.next(number.applyAsInt(0), number.applyAsInt(1), number.applyAsInt(2), text.apply(4),
+                    number.applyAsInt(5));
             case "hold" -> peer.hold(number.applyAsInt(0), number.applyAsInt(1));
-            case "crash" -> peer.crash(number.applyAsInt(0), number.applyAsInt(1), text.apply(3));
+            case "crash" -> peer.crash(number.applyAsInt(0), number.applyAsInt(1), text.apply(3), number.applyAsInt(4));
             case "contend" -> peer.contend(number.applyAsInt(0), number.applyAsInt(1));
             default -> throw new IllegalArgumentException("no such work: " + work);
         }

@@ -2,8 +2,8 @@
  *
  *     node bench/node/peer.js CLIENT STANDIN cycles CYCLES DELAY_MS
  *     node bench/node/peer.js CLIENT STANDIN heartbeats LOCKS SECONDS [DELAY_MS]
- *     node bench/node/peer.js CLIENT STANDIN next LOCKS ROUNDS LEASE_MS DELAY_MS SAMPLES
- *     node bench/node/peer.js CLIENT STANDIN crash LOCKS LEASE_MS DELAY_MS SAMPLES
+ *     node bench/node/peer.js CLIENT STANDIN next LOCKS ROUNDS LEASE_MS DELAY_MS SAMPLES HOLD_MS
+ *     node bench/node/peer.js CLIENT STANDIN crash LOCKS LEASE_MS DELAY_MS SAMPLES HOLD_MS
  *     node bench/node/peer.js CLIENT STANDIN contend CONTENDERS SECONDS DELAY_MS [LEASE_MS HOLD_MS REST_MS]
  *     node bench/node/peer.js CLIENT http://… run COMMAND…
  *
@@ -19,6 +19,7 @@ const readline = require("readline");
 
 const ROOT = path.join(__dirname, "..", "..");
 const MODULES = path.join(ROOT, "test", "npm", "node_modules");
+const AT_ONCE = 100; /* acquisitions */
 const [CLIENT, PLACE, WHAT, ...ARGUMENTS] = process.argv.slice(2);
 
 process.env.AWS_SDK_JS_SUPPRESS_MAINTENANCE_MODE_MESSAGE = "1";
@@ -54,8 +55,7 @@ async function openStandin(delayMs)
     };
 }
 
-/* Heartbeats as ours are by default: a third of the lease. */
-function openClient(standin, leaseMs = 10000, options = {})
+function openClient(standin, leaseMs = 10000)
 {
     return new Package.FailOpen({
         dynamodb: new AWS.DynamoDB.DocumentClient({
@@ -63,8 +63,7 @@ function openClient(standin, leaseMs = 10000, options = {})
             accessKeyId: "AKIDEXAMPLE", secretAccessKey: "secret"
         }),
         lockTable: "locks", partitionKey: "id", owner: "bench",
-        leaseDurationMs: leaseMs, heartbeatPeriodMs: Math.floor(leaseMs / 3), retryCount: 1000,
-        ...options
+        leaseDurationMs: leaseMs, heartbeatPeriodMs: Math.floor(leaseMs * 3 / 10), retryCount: 1000
     });
 }
 
@@ -155,15 +154,23 @@ function watchHeartbeats(client, leaseMs)
     return ids => ids.filter(id => look(id, now()) || lost.has(id)).length;
 }
 
+async function acquireAll(client, names)
+{
+    for (let first = 0; first < names.length; first += AT_ONCE)
+    {
+        await Promise.all(names.slice(first, first + AT_ONCE).map(name => acquire(client, name)));
+    }
+}
+
 /* heartbeats cpu_us_per_heartbeat resident_mib lost, with a lease of 10 s and a heartbeat of 3 s */
 async function heartbeats(standin, count, seconds)
 {
-    const client = openClient(standin, 10000, { heartbeatPeriodMs: 3000 });
+    const client = openClient(standin);
     const names = Array.from({ length: count }, (_, i) => `lock-${i}`);
 
     /* The heartbeats of some thousand locks alone keep Node.js busy, and the last acquisitions hardly come
      * through. Those that are still waiting count as lost. */
-    await Promise.race([sleep(30e3), Promise.all(names.map(name => acquire(client, name)))]);
+    await Promise.race([sleep(30e3), acquireAll(client, names)]);
     const before = await standin.counts();
     const countLost = watchHeartbeats(client, 10000);
     const cpu = process.cpuUsage();
@@ -187,7 +194,7 @@ function printSamples(samples, waitedMs, sent, file)
     fs.writeFileSync(file, samples.map(ms => `${ms.toFixed(1)}\n`).join(""));
 }
 
-async function next(standin, locks, rounds, leaseMs, file)
+async function next(standin, locks, rounds, leaseMs, file, holdMs)
 {
     const [holder, waiter] = [openClient(standin, leaseMs), openClient(standin, leaseMs)];
     const samples = [];
@@ -201,7 +208,7 @@ async function next(standin, locks, rounds, leaseMs, file)
             const held = await acquire(holder, `lock-${i}`);
             const began = now();
             const waiting = acquire(waiter, `lock-${i}`).then(lock => ({ lock, at: now() }));
-            await sleep(leaseMs / 40 * (1 + 2 * Math.random()));
+            await sleep(holdMs * (1 + 2 * Math.random()));
             const released = now();
             await release(held);
             const { lock, at } = await waiting;
@@ -222,7 +229,7 @@ async function hold(standin, locks, leaseMs)
     await sleep(600e3);
 }
 
-async function crash(standin, locks, leaseMs, file)
+async function crash(standin, locks, leaseMs, file, holdMs)
 {
     const holder = spawn(process.execPath,
         [__filename, CLIENT, standin.endpoint, "hold", locks, leaseMs],
@@ -236,7 +243,7 @@ async function crash(standin, locks, leaseMs, file)
         await release(lock);
         return at;
     });
-    await sleep(leaseMs * 3);
+    await sleep(holdMs);
     const before = await standin.counts();
     const killed = now();
     holder.kill("SIGKILL");
@@ -292,8 +299,8 @@ async function main()
     const works = {
         cycles: () => cycles(standin, a),
         heartbeats: () => heartbeats(standin, a, b),
-        next: () => next(standin, a, b, c, ARGUMENTS[4]),
-        crash: () => crash(standin, a, b, ARGUMENTS[3]),
+        next: () => next(standin, a, b, c, ARGUMENTS[4], Number(ARGUMENTS[5])),
+        crash: () => crash(standin, a, b, ARGUMENTS[3], Number(ARGUMENTS[4])),
         hold: () => hold(standin, a, b),
         contend: () => contend(standin, a, b, ...ARGUMENTS.slice(3).map(Number)),
         run: () => run(standin, ARGUMENTS)

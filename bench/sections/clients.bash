@@ -53,18 +53,32 @@ row_beside() {
 
 # Most of the time these wait, so they can run for all clients at once.
 measure_waiting() {
-    local who pids=() pid lease
+    local who pids=() lease
     lease=$(count 10000 1000)
     for who in "${clients[@]}"; do
         measure "$who" heartbeats-1 1 "$(count 20 4)" 5 &
         pids+=($!)
-        measure "$who" next "$(count 50 2)" "$(count 4 1)" "$lease" 0 "$DATA/clients-samples-next-$who" &
+        measure "$who" next "$(count 50 2)" "$(count 4 1)" "$lease" 0 "$DATA/clients-samples-next-$who" $((lease / 40)) &
         pids+=($!)
-        measure "$who" crash "$(count 50 2)" "$lease" 0 "$DATA/clients-samples-crash-$who" &
+        measure "$who" next-long "$(count 100 2)" "$(count 2 1)" "$lease" 0 /dev/null "$(count 20000 100)" &
         pids+=($!)
     done
-    for pid in "${pids[@]}"; do
-        wait "$pid"
+    wait_for "${pids[@]}"
+}
+
+# The wait after a crash depends on the time since the last heartbeat, so the kills are spread evenly over its period.
+measure_crashes() {
+    local who pids=() hold
+    for hold in $(count '37750 34250 30750 27250 23750 20250' 2000); do
+        for who in "${clients[@]}"; do
+            measure "$who" crash "$(count 20 2)" "$(count 10000 1000)" 0 "$scratch/crash-$who-$hold" "$hold" &
+            pids+=($!)
+        done
+        sleep "$(count 15 0)" # starting them keeps the cores busy
+    done
+    wait_for "${pids[@]}"
+    for who in "${clients[@]}"; do
+        awk '{ sum += $1 } END { print sum / NR }' "$scratch/crash-$who"-* >"$DATA/clients-crash-mean-$who"
     done
 }
 
@@ -88,6 +102,7 @@ measure_clients() {
         done
     done
     measure_waiting
+    measure_crashes
     if has_engine; then
         for who in "${clients[@]}"; do
             on_engine "$who"
@@ -100,9 +115,10 @@ measure_clients() {
 headlines() {
     header_of_clients
     row_beside 'CPU to acquire and release a free lock' cycles 1 0 µs
-    row_beside 'from a release to the next holder' next 2 2 s 1000
+    row_beside 'from a release to the next holder, after a short wait' next 2 2 s 1000
+    row_beside '… after a long wait' next-long 2 2 s 1000
     row_beside 'memory with one lock' heartbeats-1 3 0 MiB
-    row_beside "of $1 locks held, lost after 15 s" "heartbeats-$1" 4 0
+    row_beside "of $1 locks, not held after 15 s" "heartbeats-$1" 4 0
 }
 
 section_clients() {
@@ -123,9 +139,11 @@ section_clients() {
         row_beside '… time to acquire, on DynamoDB Local' engine 6 2 ms
         row_beside '… time to release' engine 7 2 ms
     fi
-    row_beside 'from a release to the next holder: median' next 2 0 ms
+    row_beside 'from a release to the next holder, after a short wait: median' next 2 0 ms
     row_beside '… 99th percentile' next 3 0 ms
-    row_beside 'from `kill -9` to the next holder: median' crash 2 0 ms
+    row_beside '… after a long wait: median' next-long 2 0 ms
+    row_beside '… 99th percentile' next-long 3 0 ms
+    row_beside 'from `kill -9` to the next holder: mean' crash-mean 1 1 s 1000
     row_beside 'read units a second of a long wait' crash 5 2
     for many in $(count '8 64' 2); do
         row_beside "$many contenders: turns a second" "contend-$many" 1 1

@@ -37,6 +37,14 @@ let_sleep() {
     awake=()
 }
 
+# wait_for PID…: fails if any of them does; wait alone reports only the last.
+wait_for() {
+    local pid
+    for pid in "$@"; do
+        wait "$pid"
+    done
+}
+
 # load: the load of the last minute, to judge a table by.
 load() {
     printf '\nLoad of the machine: %s at the end.\n' "$(cut -d' ' -f1 /proc/loadavg)"

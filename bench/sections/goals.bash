@@ -35,7 +35,7 @@ section_goals() {
     fi
     if measured next-ours-1; then
         figure=$(median next-ours-1 2) other=$(median next-ours-1 3)
-        goal 'release to next holder, default settings, lease 10 s: median, 99th percentile' '150 ms, 400 ms' "$figure ms, $other ms" "$figure <= 150 && $other <= 400"
+        goal 'release to next holder after a short wait, default settings, lease 10 s: median, 99th percentile' '150 ms, 400 ms' "$figure ms, $other ms" "$figure <= 150 && $other <= 400"
     fi
     if measured start-resident-table; then
         figure=$(cat "$DATA/start-resident-table")

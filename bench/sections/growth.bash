@@ -1,16 +1,16 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # growth.bash - whether time and memory grow in proportion to locks, items and waiters.
 
-# row_of_locks TITLE PLACE LOCKS: with a lease of a minute, for one heartbeat period.
+# row_of_locks TITLE PLACE LOCKS: with a lease of a minute, for two heartbeat periods.
 row_of_locks() {
-    "$PROGRAMS/hold_many" "$2" "$3" "$(count 20 1)" 5 0 60000 "$(count 20000 200)" | awk -v title="$1" '{
-        printf "| %s | %s | %s | %s µs | %s µs | %.0f µs | %s | %.0f MiB |\n", title, $1, $2, $14, $15, $5, $6, $13 }'
+    "$PROGRAMS/hold_many" "$2" "$3" "$(count 38 1)" 5 0 60000 "$(count 20000 200)" | awk -v title="$1" '{
+        printf "| %s | %s | %.0f s | %s µs | %s µs | %.0f µs | %s | %.0f MiB |\n", title, $1, $9 / 1000, $14, $15, $5, $6, $13 }'
 }
 
 section_growth() {
     local locks sizes
     sizes=$(count '1000 10000 100000' 10)
-    echo '| in | locks | lost | time to acquire, a lock | to release | CPU of a heartbeat | bytes a lock | resident |'
+    echo '| in | locks | least time left | time to acquire, a lock | to release | CPU of a heartbeat | bytes a lock | resident |'
     echo '| --- | --- | --- | --- | --- | --- | --- | --- |'
     keep_awake
     for locks in $sizes; do
@@ -80,13 +80,13 @@ section_items() {
 # row_of_crowd TITLE PROCESSES THREADS
 row_of_crowd() {
     "$PROGRAMS/contend" "$STANDIN" "$2" "$3" "$(count 10 1)" 4 10000 50 200 |
-        awk -v title="$1" '{ printf "| %s | %s | %.1f | %.1f | %.1f ms |\n", title, $1, $6, $8, $9 }'
+        awk -v title="$1" '{ printf "| %s | %.0f | %s | %.1f | %.1f ms |\n", title, $1 * $2 / 1000, $1, $8, $9 }'
 }
 
 section_crowd() {
     local many sizes
     sizes=$(count '10 100 1000' 2)
-    echo '| contenders | turns a second | requests a turn | capacity units a turn | CPU a turn |'
+    echo '| contenders | waiting, on average | turns a second | capacity units a turn | CPU a turn |'
     echo '| --- | --- | --- | --- | --- |'
     for many in $sizes; do
         row_of_crowd "$many threads of one process" 1 "$many"

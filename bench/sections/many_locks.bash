@@ -81,7 +81,7 @@ section_delay() {
 
 # All at once: they sleep nearly all of the time.
 section_hour() {
-    local lease locks seconds pids=() pid
+    local lease locks seconds pids=()
     locks=$(count 200 5) seconds=$(count 57 2)
     forget 'hour-*'
     for lease in 3000 10000 30000 60000; do
@@ -91,15 +91,13 @@ section_hour() {
         figures "hour-waited-$lease" "$PROGRAMS/next_holder" --crash "$STANDIN" "$(count 50 2)" "$(count "$lease" 1000)" -1 0 &
         pids+=($!)
     done
-    for pid in "${pids[@]}"; do
-        wait "$pid"
-    done
+    wait_for "${pids[@]}"
     echo '| lease | held: write units an hour, measured | by the formula | waited for: read units an hour, measured | by the formula |'
     echo '| --- | --- | --- | --- | --- |'
     for lease in 3000 10000 30000 60000; do
         calculate "$(median "hour-held-$lease" 4) / $locks * 3600 / $seconds" 0 >"$DATA/hour-writes-$lease"
         calculate "$(median "hour-waited-$lease" 5) * 3600" 0 >"$DATA/hour-reads-$lease"
         printf '| %s s | %s | %s | %s | %s |\n' $((lease / 1000)) "$(cat "$DATA/hour-writes-$lease")" "$(calculate "3600 / (0.95 * $lease / 3000)" 0)" \
-            "$(cat "$DATA/hour-reads-$lease")" "$(calculate "1800 / ($lease < 50000 ? $lease / 10000 : 5)" 0)"
+            "$(cat "$DATA/hour-reads-$lease")" "$(calculate "1800 / (3 * $lease / 40000)" 0)"
     done
 }

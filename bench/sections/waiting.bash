@@ -21,7 +21,7 @@ row_of_contention() {
 
 section_contend() {
     local contenders seconds
-    seconds=$(count 15 1)
+    seconds=$(count 10 1)
     forget 'contend-*'
     echo '| contenders | turns a second | mean wait | longest wait | longest ÷ mean | turns of one, least–most | requests a turn |'
     echo '| --- | --- | --- | --- | --- | --- | --- |'
@@ -33,8 +33,8 @@ section_contend() {
         figures "contend-processes-$contenders" "$PROGRAMS/contend" "$STANDIN" "$contenders" 1 "$seconds" 0 3000 5 5
         row_of_contention "$contenders processes" "contend-processes-$contenders"
     done
-    for contenders in $(count '8 64' 2); do # the poll period is a fortieth of the lease
-        figures "contend-slow-$contenders" "$PROGRAMS/contend" "$STANDIN" "$contenders" 1 "$seconds" 0 40000 5 5
+    for contenders in $(count '8 64' 2); do
+        figures "contend-slow-$contenders" "$PROGRAMS/contend" "$STANDIN" "$contenders" 1 "$seconds" 0 3000 5 5 1000
         row_of_contention "$contenders processes, poll period 1 s" "contend-slow-$contenders"
     done
     load
