@@ -336,7 +336,7 @@ typedef struct ddblock_client_options {
                                     1000 */
     int64_t poll_period_ms;      /* fail-open, how often a waiter looks at the lock,
                                     1 … 2^31-1; default DDBLOCK_AUTO: a fortieth of
-                                    the lease, and up to four times that while the same
+                                    the lease, and up to three times that while the same
                                     holder keeps the lock, but 20 … 5000. A wait begins
                                     with shorter periods, from a tenth of this one */
     int64_t drift_ppm;           /* how inaccurate the rate of a clock may be, 0 …
@@ -464,7 +464,7 @@ DDBLOCK_API int ddblock_id_compare(const ddblock_id *a, const ddblock_id *b);
  * Acquisitions of one lock by one client queue in order, and only the first of them talks to the
  * store. A wait by count then lasts as long as its attempts would have. A store that has held a
  * lock for some time lets waiters of other processes go first, so its next acquisition may start up
- * to one and a quarter poll periods later, or five after it was held for long.
+ * to one and a quarter poll periods later, or four after it was held for long.
  *
  * Returns DDBLOCK_OK, DDBLOCK_INVALID, DDBLOCK_FORKED or DDBLOCK_NO_MEMORY. */
 DDBLOCK_API ddblock_status ddblock_acquire_start(ddblock_client *client, const ddblock_id *id,

@@ -10,8 +10,9 @@
 enum { BACKOFF_MS = 25, BACKOFF_THROTTLED_MS = 1000, BACKOFF_LIMIT_MS = 5000 };
 enum { RETRY_AFTER_MORE_MS = 5000 };
 
-/* A lock that is held for long is looked at a quarter as often: ten times in a lease by default. */
-enum { POLL_GROWTH = 4 };
+/* A lock that is held for long is looked at a third as often. With the default lease, a release is
+ * then still noticed within a second. */
+enum { POLL_GROWTH = 3 };
 
 struct duration pace_at_least_1_ms(struct duration duration)
 {

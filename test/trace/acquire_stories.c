@@ -109,7 +109,7 @@ static unsigned requests_until(struct world *world, int64_t until_ms)
     return world->requests - before;
 }
 
-/* With a poll period of 100 ms that grows to 400 ms. */
+/* With a poll period of 100 ms that grows to 300 ms. */
 TEST(a_waiter_looks_less_often_at_a_lock_that_is_held_for_long)
 {
     struct world w = world_open();
@@ -123,7 +123,7 @@ TEST(a_waiter_looks_less_often_at_a_lock_that_is_held_for_long)
 
     assert_int_equal(requests_until(&w, 1000), 10);
     (void)requests_until(&w, 10000);
-    assert_int_equal(requests_until(&w, 20000), 25);
+    assert_int_equal(requests_until(&w, 19000), 30);
     (void)requests_until(&w, 28500);
     assert_in_range(requests_until(&w, 29500), 9, 10); /* its time is nearly over */
 }
@@ -141,7 +141,7 @@ TEST(a_waiter_looks_more_often_again_before_its_last_attempt_ends)
     world_acquire(&w, B, PATIENCE_ATTEMPTS(1));
 
     (void)requests_until(&w, 27000);
-    assert_in_range(requests_until(&w, 28000), 2, 3);
+    assert_in_range(requests_until(&w, 28000), 3, 4);
     (void)requests_until(&w, 58500);
     assert_in_range(requests_until(&w, 59500), 9, 10);
 }

@@ -52,13 +52,13 @@ TEST(a_lock_that_is_held_for_long_is_looked_at_less_often)
     assert_int_equal(poll_ms(250, 0), 250);
     assert_int_equal(poll_ms(250, 4000), 250);
     assert_int_equal(poll_ms(250, 8000), 500);
-    assert_int_equal(poll_ms(250, 16000), 1000);
-    assert_int_equal(poll_ms(250, INT64_MAX), 1000);
+    assert_int_equal(poll_ms(250, 12000), 750);
+    assert_int_equal(poll_ms(250, INT64_MAX), 750);
 }
 
 TEST(a_poll_period_does_not_grow_beyond_five_seconds)
 {
-    assert_int_equal(poll_ms(1500, INT64_MAX), 5000);
+    assert_int_equal(poll_ms(2000, INT64_MAX), 5000);
     assert_int_equal(poll_ms(60000, INT64_MAX), 60000);
 }
 
