@@ -42,7 +42,7 @@ const struct option list_option_table[] = {
      "only jobs (run --once-per, --slot) that have not\n"
      "succeeded for this long; the exit status is 1 if there\n"
      "are any"},
-    {LIST_LIMIT, 0, "limit", "N", "at most N locks"},
+    {LIST_LIMIT, 0, "limit", "N", "at most N locks, up to 100000"},
     {LIST_JSON, 0, "json", NULL, "as JSON, one object on each line"},
     {LIST_NAMES, 0, "names", NULL,
      "only the names, one on each line, escaped: for\n"
@@ -302,6 +302,8 @@ static ddblock_status list_stale(struct list *list, ddblock_store *store, ddbloc
     status = listing_read(&listing, store, &list->filter, error);
     if (status == DDBLOCK_OK) {
         status = listing_keep_stale(&listing, store, list->patience_ms, &unknown, error);
+    } else {
+        listing_cut(&listing, 0); /* none was checked, and their holders may be alive */
     }
     if (list->limit > 0) {
         listing_cut(&listing, (size_t)list->limit);

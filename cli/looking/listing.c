@@ -180,11 +180,12 @@ ddblock_status listing_read(struct listing *listing, ddblock_store *store,
         status = listing_read_part(listing, list, filter, &more, error);
     }
     ddblock_list_close(list);
-    return more ? usage_error(error,
-                              "%d locks or more are too many to watch: name some, as in \"watch "
-                              "LOCK ...\" or \"list --stale --prefix TEXT\"",
-                              LISTING_MAX)
-                : status;
+    if (more) {
+        return usage_error(error, "%d locks or more are too many to watch: %s", LISTING_MAX,
+                           filter->expiring ? "choose fewer with --prefix"
+                                            : "name some after the options");
+    }
+    return status;
 }
 
 size_t listing_token_columns(const struct listing *listing)

@@ -143,6 +143,13 @@ fill() {
     [[ $output == *"100000 locks or more are too many to watch: name some"* ]]
 }
 
+@test "list --stale: prints no unchecked lock when it cannot read them all" {
+    fill 100001
+    sqlite3 "${PLACE[1]}" 'UPDATE locks SET lease_duration_ms = 10000'
+    run -64 ddblock list --stale --json --limit 1
+    [ "$output" = "ddblock: 100000 locks or more are too many to watch: choose fewer with --prefix" ]
+}
+
 @test "list: reads no further when its output cannot be written" {
     fill 110000
     # Damage a page beyond the first 100,000 locks, so that reading that far fails.
