@@ -74,7 +74,7 @@ section_items() {
     fi
     load
     has_command sqlite3 || skipped 'a file, which needs the command sqlite3'
-    has_engine || skipped 'a table, which needs Node.js 18 and Java 17 for DynamoDB Local'
+    has_engine || skipped 'a table, since DynamoDB Local needs Node.js 18, Java 17 and a run without --smoke'
 }
 
 # row_of_crowd TITLE PROCESSES THREADS

@@ -53,7 +53,8 @@ enum {
      "exit with N instead of 75 if the lock was not acquired"}, \
     {LOCK_POLL, 0, "poll", "DURATION", \
      "how often to check the lock while waiting for it;\n" \
-     "default: a fortieth of the lease, 20ms to 5s"}, \
+     "default: a fortieth of the lease, up to three times\n" \
+     "that in a long wait; 20ms to 5s"}, \
     {LOCK_ACQUIRE_PERIOD, 0, "acquire-period", "DURATION", \
      "the same for --fail-closed; default 1s"}, \
     {LOCK_TRUST_LOCAL_TIME, 0, "trust-local-time", NULL, \
