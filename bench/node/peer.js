@@ -168,8 +168,7 @@ async function heartbeats(standin, count, seconds)
     const client = openClient(standin);
     const names = Array.from({ length: count }, (_, i) => `lock-${i}`);
 
-    /* The heartbeats of some thousand locks alone keep Node.js busy, and the last acquisitions hardly come
-     * through. Those that are still waiting count as lost. */
+    /* On a slow machine, heartbeats can keep the last acquisitions from coming through. Those count as lost. */
     await Promise.race([sleep(30e3), acquireAll(client, names)]);
     const before = await standin.counts();
     const countLost = watchHeartbeats(client, 10000);
