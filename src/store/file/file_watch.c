@@ -32,6 +32,9 @@ static void *wait_for_lock(void *argument)
     if (fcntl(watch->fd, F_OFD_SETLKW, &turn) == 0) {
         (void)fcntl(watch->fd, F_OFD_SETLKW, &lock);
     }
+    /* Disabling is not enough: if its signal is on the way, glibc 2.36 cancels a thread whose type
+     * is still asynchronous. */
+    (void)pthread_setcanceltype(before, NULL);
     (void)pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, NULL);
     lock.l_type = F_UNLCK;
     lock.l_len = 2; /* the turn, too */
