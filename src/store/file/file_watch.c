@@ -33,7 +33,7 @@ static void *wait_for_lock(void *argument)
         (void)fcntl(watch->fd, F_OFD_SETLKW, &lock);
     }
     /* Disabling is not enough: if its signal is on the way, glibc 2.36 cancels a thread whose type
-     * is still asynchronous. */
+     * is still asynchronous (sigcancel_handler in nptl/pthread_cancel.c). */
     (void)pthread_setcanceltype(before, NULL);
     (void)pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, NULL);
     lock.l_type = F_UNLCK;
