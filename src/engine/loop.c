@@ -22,6 +22,10 @@ enum { FRESH_MS_MAX = 1 };
  * themselves, so a late wake-up never makes a lock look held. */
 enum { CROWD = 1000, CROWD_MS = 1 };
 
+/* How many renewals may go before a release. Without a bound, a store that is full of heartbeats
+ * would release nothing, and a fail-closed lock does not expire. */
+enum { OVERTAKEN_MAX = 15 };
+
 bool loop_init(struct loop *loop, struct store *store, const struct loop_host *host)
 {
     *loop = (struct loop){.store = store, .host = *host};
@@ -127,7 +131,7 @@ static void refresh(struct loop *loop, struct instant now)
  * left. */
 static bool settle_quota(struct loop *loop, struct task *task, const struct outcome *outcome)
 {
-    struct quota *quota = task->urgent ? &loop->urgent_quota : &loop->others_quota;
+    struct quota *quota = task->queue == QUEUE_OTHERS ? &loop->others_quota : &loop->urgent_quota;
     bool failed = outcome->kind == OUTCOME_FAILED || outcome->kind == OUTCOME_IN_DOUBT;
 
     if (!failed) {
@@ -138,7 +142,18 @@ static bool settle_quota(struct loop *loop, struct task *task, const struct outc
     if (outcome->kind == OUTCOME_FAILED && !status_is_retryable(outcome->status)) {
         return false; /* another try cannot fix it, and mostly there is none */
     }
+    if (task->queue == QUEUE_RELEASES && !task->submitted) {
+        return false; /* it only waited behind others: long pauses would leave the store idle */
+    }
     return !quota_take(quota, outcome->status, &task->retry_cost);
+}
+
+static enum queue queue_for(const struct request *request)
+{
+    if (request->kind == REQUEST_RELEASE || request->kind == REQUEST_RELEASE_CLOSED) {
+        return QUEUE_RELEASES;
+    }
+    return request->urgent ? QUEUE_RENEWALS : QUEUE_OTHERS;
 }
 
 /* Requests are in separate memory, since few of many tasks have one at a time. A request without
@@ -157,8 +172,9 @@ static void queue_request(struct loop *loop, struct task *task, const struct req
         *task->request = *request;
         task->request->send_by = instant_add(now, duration_scale(time, 1, 2));
     }
-    task->urgent = request->urgent;
-    queue_add(request->urgent ? &loop->urgent : &loop->others, task);
+    task->queue = (uint8_t)queue_for(request);
+    task->submitted = false;
+    queue_add(&loop->queues[task->queue], task);
 }
 
 /* By which the store's replies find their task. */
@@ -309,10 +325,10 @@ static bool is_late(const struct loop *loop, const struct task *task)
 }
 
 /* Where renewals take all the room, the others would wait for as long as they do. */
-static void fail_late(struct loop *loop)
+static void fail_late(struct loop *loop, struct task_queue *queue)
 {
-    while (loop->fresh_ready && loop->others.first != NULL && is_late(loop, loop->others.first)) {
-        fail_unsent(loop, queue_take(&loop->others), DDBLOCK_UNAVAILABLE);
+    while (loop->fresh_ready && queue->first != NULL && is_late(loop, queue->first)) {
+        fail_unsent(loop, queue_take(queue), DDBLOCK_UNAVAILABLE);
     }
 }
 
@@ -327,20 +343,34 @@ static void submit(struct loop *loop, struct task *task)
         .ask = task->request,
     };
 
+    task->submitted = true;
     loop->under_way++;
     metrics_request(&loop->metrics, task->request->kind);
     store_submit(loop->store, &request);
 }
 
-/* Renewals and releases first: others can wait, a lease cannot. */
+/* Renewals first, then releases: a late renewal costs a lock, a late release only a wait. */
+static struct task *take_next(struct loop *loop)
+{
+    struct task_queue *renewals = &loop->queues[QUEUE_RENEWALS];
+    struct task_queue *releases = &loop->queues[QUEUE_RELEASES];
+
+    if (releases->first == NULL) {
+        return queue_take(renewals->first != NULL ? renewals : &loop->queues[QUEUE_OTHERS]);
+    }
+    if (renewals->first != NULL && loop->overtaken < OVERTAKEN_MAX) {
+        loop->overtaken++;
+        return queue_take(renewals);
+    }
+    loop->overtaken = 0;
+    return queue_take(releases);
+}
+
 static void submit_queued(struct loop *loop)
 {
     while (loop->fresh_ready && loop->under_way < loop->store->capacity) {
-        struct task *task = queue_take(&loop->urgent);
+        struct task *task = take_next(loop);
 
-        if (task == NULL) {
-            task = queue_take(&loop->others);
-        }
         if (task == NULL) {
             return;
         }
@@ -392,7 +422,8 @@ struct instant loop_turn(struct loop *loop)
     refresh(loop, now);
     tick_due(loop, now); /* deadlines before replies: time may have been spent suspended */
     take_replies(loop);
-    fail_late(loop);
+    fail_late(loop, &loop->queues[QUEUE_RELEASES]);
+    fail_late(loop, &loop->queues[QUEUE_OTHERS]);
     submit_queued(loop);
     if (!loop->fresh_ready) {
         return instant_add(loop->host.now(loop->host.user), duration_from_ms(FRESH_AGAIN_MS));

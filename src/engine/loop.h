@@ -32,9 +32,9 @@ struct loop {
     struct lines lines;
     struct task *tasks;
     size_t task_count;
-    struct task_queue urgent; /* renewals and releases */
-    struct task_queue others;
-    struct quota urgent_quota; /* of their own, so that acquisitions cannot use it up */
+    struct task_queue queues[QUEUES];
+    size_t overtaken;          /* how many renewals have gone before the next release */
+    struct quota urgent_quota; /* for renewals and releases: acquisitions cannot use it up */
     struct quota others_quota;
     size_t under_way; /* requests that the store has */
     struct guid fresh;
@@ -73,7 +73,8 @@ static inline bool loop_is_ready(const struct loop *loop)
 /* True if the store owes no reply and no request waits for it. */
 static inline bool loop_is_idle(const struct loop *loop)
 {
-    return loop->under_way == 0 && loop->urgent.first == NULL && loop->others.first == NULL;
+    return loop->under_way == 0 && loop->queues[QUEUE_RENEWALS].first == NULL &&
+           loop->queues[QUEUE_RELEASES].first == NULL && loop->queues[QUEUE_OTHERS].first == NULL;
 }
 
 /* Drops every task that is left: its ended() is called, whatever it was doing. */

@@ -12,6 +12,14 @@
 struct task;
 struct line;
 
+/* Where a request waits for room in the store. */
+enum queue {
+    QUEUE_RENEWALS, /* with the reads that find out why a holder's write was refused */
+    QUEUE_RELEASES,
+    QUEUE_OTHERS,
+    QUEUES,
+};
+
 struct task_operations {
     /* One step of the protocol. */
     struct effects (*step)(struct task *task, const struct event *event);
@@ -44,7 +52,8 @@ struct task {
     struct heap_entry timer;
     struct request *request; /* from when it waits for room in the store until its reply was taken;
                                 NULL: there is none, or there was no memory for it */
-    bool urgent;             /* the request that was queued last was */
+    uint8_t queue;           /* enum queue, of its last request */
+    bool submitted;          /* that request has reached the store */
     bool watching;           /* it waits for a holder that the store can watch */
     uint32_t retry_cost;     /* what its last failure took from the quota */
     struct task *next_queued;

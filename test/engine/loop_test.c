@@ -1,5 +1,5 @@
 /* loop_test.c - how the loop counts failures: a task learns when the quota is used up, and
- * heartbeats have a separate one; and when the loop wants to be woken. */
+ * heartbeats have a separate one; which request goes first; and when the loop wants to be woken. */
 #include "support/testing.h"
 
 #include "engine/loop.h"
@@ -38,9 +38,11 @@ static struct instant clock_time = {1};
 struct asking_task {
     struct task task;
     bool urgent;
+    bool releases;
     int left;     /* how often it still asks */
     int failures; /* not spent */
     int failures_spent;
+    bool ended;
 };
 
 static struct effects step(struct task *task, const struct event *event)
@@ -55,11 +57,12 @@ static struct effects step(struct task *task, const struct event *event)
         assert_false(event->spent);
     }
     if (self->left == 0) {
+        self->ended = true;
         effects.ended = true;
         return effects;
     }
     self->left--;
-    effects.request.kind = REQUEST_READ;
+    effects.request.kind = self->releases ? REQUEST_RELEASE : REQUEST_READ;
     effects.request.urgent = self->urgent;
     effects.request.give_up_at = instant_add(clock_time, duration_from_ms(1000));
     return effects;
@@ -116,15 +119,20 @@ static void world_open(struct world *w, ddblock_status status)
     assert_true(loop_init(&w->loop, &w->store.store, &host));
 }
 
+static void run_to_the_end(struct world *w)
+{
+    while (w->loop.task_count > 0) {
+        (void)loop_turn(&w->loop);
+    }
+}
+
 /* A fresh task asks count times. */
 static void ask(struct world *w, bool urgent, int count)
 {
     w->task =
         (struct asking_task){.task = {.operations = &task_asks}, .urgent = urgent, .left = count};
     assert_true(loop_start(&w->loop, &w->task.task));
-    while (w->loop.task_count > 0) {
-        (void)loop_turn(&w->loop);
-    }
+    run_to_the_end(w);
 }
 
 TEST(failures_use_up_the_quota_of_their_kind_only)
@@ -197,9 +205,82 @@ TEST(heartbeats_keep_no_request_waiting_for_ever)
     assert_int_equal(waiter.failures, 1);
     assert_int_equal(holder.failures, 0);
     holder.left = 0;
-    while (w.loop.task_count > 0) {
-        (void)loop_turn(&w.loop);
+    run_to_the_end(&w);
+    loop_finish(&w.loop);
+}
+
+enum { RELEASES = 100 };
+
+/* A store that answers, with that many releases in its queue. */
+static void open_with_releases(struct world *w, struct asking_task *releases)
+{
+    world_open(w, DDBLOCK_OK);
+    w->store.outcome = (struct outcome){.kind = OUTCOME_APPLIED};
+    for (size_t i = 0; i < RELEASES; i++) {
+        releases[i] = (struct asking_task){
+            .task = {.operations = &task_asks}, .urgent = true, .releases = true, .left = 1};
+        assert_true(loop_start(&w->loop, &releases[i].task));
     }
+}
+
+/* Each turn sends one request, and the next turn takes its reply. */
+static void answer(struct world *w, int requests)
+{
+    for (int i = 0; i <= requests; i++) {
+        (void)loop_turn(&w->loop);
+    }
+}
+
+TEST(a_heartbeat_goes_before_releases_that_came_first)
+{
+    struct asking_task holder = {.task = {.operations = &task_asks}, .urgent = true, .left = 1};
+    struct asking_task releases[RELEASES];
+    struct world w;
+
+    open_with_releases(&w, releases);
+    assert_true(loop_start(&w.loop, &holder.task));
+    answer(&w, 1);
+    assert_true(holder.ended);
+    run_to_the_end(&w);
+    loop_finish(&w.loop);
+}
+
+TEST(endless_heartbeats_leave_releases_one_request_in_sixteen)
+{
+    struct asking_task holder = {.task = {.operations = &task_asks}, .urgent = true, .left = 1000};
+    struct asking_task releases[RELEASES];
+    struct world w;
+
+    open_with_releases(&w, releases);
+    assert_true(loop_start(&w.loop, &holder.task));
+    answer(&w, 3 * 16);
+    assert_true(releases[2].ended);
+    assert_false(releases[3].ended);
+    run_to_the_end(&w);
+    loop_finish(&w.loop);
+}
+
+TEST(releases_that_waited_too_long_take_nothing_from_the_quota)
+{
+    struct asking_task releases[RELEASES];
+    struct world w;
+
+    open_with_releases(&w, releases);
+    clock_time = instant_add(clock_time, duration_from_ms(500));
+    run_to_the_end(&w);
+    assert_int_equal(releases[RELEASES - 1].failures, 1);
+    loop_finish(&w.loop);
+}
+
+TEST(releases_that_the_store_fails_use_up_the_quota)
+{
+    struct asking_task releases[RELEASES];
+    struct world w;
+
+    open_with_releases(&w, releases);
+    w.store.outcome = (struct outcome){.kind = OUTCOME_FAILED, .status = DDBLOCK_UNAVAILABLE};
+    run_to_the_end(&w);
+    assert_int_equal(releases[RELEASES - 1].failures_spent, 1);
     loop_finish(&w.loop);
 }
 
