@@ -19,9 +19,9 @@ _Static_assert((int)OWNER_DEFAULT_SIZE <= (int)OWNER_SIZE_MAX + 1, "it is a vali
 /* A poll costs half a read unit: forty in a lease notice a release early and cost little. */
 enum { POLLS_PER_LEASE = 40, POLL_MS_MIN = 20 };
 
-/* Three or four polls more per wait, whatever its length, and a short hold is handed over in a
+/* Three polls more per wait, whatever its length, and a short hold is handed over in a
  * fraction of a poll period. */
-enum { FIRST_POLL_PART = 10 };
+enum { FIRST_POLL_PART = 8 };
 
 static ddblock_status check_range(const char *name, int64_t value, int64_t low, int64_t high,
                                   ddblock_error *error)
