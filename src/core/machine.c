@@ -284,6 +284,7 @@ struct effects machine_step(struct machine *machine, const struct event *event)
     }
     effects.wake_at = wake_at(machine);
     effects.watching = machine->state == STATE_WATCHING || watch_is_pausing(machine);
+    effects.release_paused = machine->state == STATE_RELEASE_WAIT;
     effects.ended = machine->state == STATE_ENDED;
     return effects;
 }

@@ -213,6 +213,7 @@ struct effects {
     ddblock_status status;  /* of NOT_ACQUIRED and RELEASED */
     struct instant wake_at; /* the next EVENT_TICK */
     bool watching;          /* EVENT_LOOK is useful now */
+    bool release_paused;    /* a release has failed, and will be retried */
     bool ended;             /* the machine will do nothing more */
 };
 

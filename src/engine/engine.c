@@ -176,15 +176,16 @@ static bool is_stopping(struct engine *engine)
 }
 
 /* Whether closing the store waits for a request, or for what may become one, such as a release that
- * was posted a moment ago. By the runner alone. */
+ * was posted a moment ago or will be retried. By the runner alone. */
 static bool is_awaited(struct engine *engine)
 {
     bool awaited;
 
     (void)pthread_mutex_lock(&engine->mutex);
     awaited = engine->posted_first != NULL;
-    for (const struct task *task = engine->loop.tasks; task != NULL; task = task->next) {
-        awaited = awaited || (task->request != NULL && !task->abandoned);
+    for (const struct task *task = engine->loop.tasks; task != NULL && !awaited;
+         task = task->next) {
+        awaited = (task->request != NULL || task->release_paused) && !task->abandoned;
     }
     (void)pthread_mutex_unlock(&engine->mutex);
     return awaited;
@@ -209,7 +210,7 @@ static void *run(void *argument)
         if (!loop_is_ready(&engine->loop)) {
             /* the store does not wait: it has untaken replies */
             waker_wait(&engine->bed, instant_min(next, stop_by));
-        } else if (loop_is_idle(&engine->loop)) {
+        } else if (loop_is_idle(&engine->loop) && instant_is_never(stop_by)) {
             rest(engine, next);
         } else {
             store_wait(engine->store, instant_min(next, stop_by));

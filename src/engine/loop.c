@@ -218,6 +218,7 @@ static bool step(struct loop *loop, struct task *task, enum event_kind kind,
         store_hand_over(loop->store, tag_of(task), task->id); /* before the next one can have it */
     }
     task->operations->publish(task, &effects, reply);
+    task->release_paused = effects.release_paused;
     task->watching = effects.watching;
     if (task->watching) {
         store_watch(loop->store, task->id);

@@ -38,9 +38,9 @@ static struct instant clock_time = {1};
 struct asking_task {
     struct task task;
     bool urgent;
-    bool releases;
-    int left;     /* how often it still asks */
-    int failures; /* not spent */
+    enum request_kind kind; /* REQUEST_NONE: a read */
+    int left;               /* how often it still asks */
+    int failures;           /* not spent */
     int failures_spent;
     bool ended;
 };
@@ -62,7 +62,7 @@ static struct effects step(struct task *task, const struct event *event)
         return effects;
     }
     self->left--;
-    effects.request.kind = self->releases ? REQUEST_RELEASE : REQUEST_READ;
+    effects.request.kind = self->kind != REQUEST_NONE ? self->kind : REQUEST_READ;
     effects.request.urgent = self->urgent;
     effects.request.give_up_at = instant_add(clock_time, duration_from_ms(1000));
     return effects;
@@ -217,8 +217,11 @@ static void open_with_releases(struct world *w, struct asking_task *releases)
     world_open(w, DDBLOCK_OK);
     w->store.outcome = (struct outcome){.kind = OUTCOME_APPLIED};
     for (size_t i = 0; i < RELEASES; i++) {
-        releases[i] = (struct asking_task){
-            .task = {.operations = &task_asks}, .urgent = true, .releases = true, .left = 1};
+        releases[i] = (struct asking_task){.task = {.operations = &task_asks},
+                                           .urgent = true,
+                                           .kind = i % 2 ? REQUEST_RELEASE : REQUEST_RELEASE_CLOSED,
+                                           .left = 1};
+        releases[i].task.submitted = true; /* as after its acquisition */
         assert_true(loop_start(&w->loop, &releases[i].task));
     }
 }
@@ -266,8 +269,9 @@ TEST(releases_that_waited_too_long_take_nothing_from_the_quota)
     struct world w;
 
     open_with_releases(&w, releases);
+    w.store.store.capacity = 0; /* as when it is full */
     clock_time = instant_add(clock_time, duration_from_ms(500));
-    run_to_the_end(&w);
+    (void)loop_turn(&w.loop);
     assert_int_equal(releases[RELEASES - 1].failures, 1);
     loop_finish(&w.loop);
 }

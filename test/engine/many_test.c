@@ -86,7 +86,8 @@ struct willing_store {
     struct waker waker;
     struct reply_queue replies;
     atomic_uint submitted;
-    atomic_uint turns; /* of the loop: each ends when there is no further reply */
+    atomic_int *failures; /* how many more requests fail; below 0 it counts successes. NULL: none */
+    atomic_uint turns;    /* of the loop: each ends when there is no further reply */
 };
 
 static struct willing_store *from_store(struct store *store)
@@ -100,6 +101,9 @@ static void willing_submit(struct store *store, const struct store_request *requ
     struct store_reply *reply = reply_queue_add(&self->replies, request->tag);
 
     reply->outcome = (struct outcome){.kind = OUTCOME_APPLIED, .token = 1};
+    if (self->failures != NULL && atomic_fetch_sub(self->failures, 1) > 0) {
+        reply->outcome = (struct outcome){.kind = OUTCOME_FAILED, .status = DDBLOCK_UNAVAILABLE};
+    }
     atomic_fetch_add(&self->submitted, 1);
 }
 
@@ -283,4 +287,21 @@ TEST_WITH(who_releases_all_is_not_woken_for_each, set_up, tear_down)
     assert_int_equal(getrusage(RUSAGE_THREAD, &after), 0);
     print_message("slept %ld times\n", after.ru_nvcsw - before.ru_nvcsw);
     assert_in_range(after.ru_nvcsw - before.ru_nvcsw, 0, LOCKS / 10);
+}
+
+TEST_WITH(closing_waits_for_releases_that_pause_before_a_retry, set_up, NULL)
+{
+    enum { HELD = 3 };
+    struct fixture *f = *state;
+    atomic_int failures = 0;
+
+    f->store->failures = &failures;
+    hold(f, HELD, LEASE_MAX_MS, DDBLOCK_AUTO);
+    atomic_store(&failures, 2 * HELD);
+    for (int i = 0; i < HELD; i++) {
+        assert_int_equal(lock_release(f->locks[i], 0, NULL), DDBLOCK_PENDING);
+        f->locks[i] = NULL;
+    }
+    (void)tear_down(state);
+    assert_int_equal(atomic_load(&failures), -HELD);
 }
