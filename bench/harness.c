@@ -28,15 +28,10 @@ static long long read_number(const struct standin *standin)
 
 void standin_start(struct standin *standin, char **arguments)
 {
-    static const char ENGINE[] = "http://127.0.0.1:";
     static const char LOCK_FILE[] = "file:";
     int in[2];
     int out[2];
 
-    if (strncmp(arguments[0], ENGINE, sizeof(ENGINE) - 1) == 0) {
-        *standin = (struct standin){.port = strtoll(arguments[0] + sizeof(ENGINE) - 1, NULL, 10)};
-        return;
-    }
     if (strncmp(arguments[0], LOCK_FILE, sizeof(LOCK_FILE) - 1) == 0) {
         *standin = (struct standin){.file = arguments[0] + sizeof(LOCK_FILE) - 1};
         return;
@@ -107,6 +102,7 @@ static ddblock_store *open_file(const char *path)
 
 ddblock_store *standin_open_store(const struct standin *standin)
 {
+    const char *table = getenv("BENCH_TABLE");
     char endpoint[64];
     ddblock_dynamodb_options options;
     ddblock_store *store = NULL;
@@ -117,7 +113,7 @@ ddblock_store *standin_open_store(const struct standin *standin)
     }
     (void)snprintf(endpoint, sizeof(endpoint), "http://127.0.0.1:%lld", standin->port);
     ddblock_dynamodb_options_init(&options);
-    options.lock_table = "locks";
+    options.lock_table = table != NULL ? table : "locks";
     options.endpoint = endpoint;
     options.access_key_id = "AKIDEXAMPLE";
     options.secret_access_key = "secret";

@@ -19,8 +19,8 @@ struct standin {
 /* Ends the program with a sentence. */
 __attribute__((noreturn)) void die(const char *what);
 
-/* arguments: the stand-in's path, its arguments, NULL. In place of the path,
- * "http://127.0.0.1:PORT" is a running engine and "file:PATH" a lock file; they count nothing. */
+/* arguments: the stand-in's path, its arguments, NULL. In place of the path, "file:PATH" is a lock
+ * file, which counts nothing. */
 void standin_start(struct standin *standin, char **arguments);
 
 /* Its counts so far: requests answered, and units as in standin_table.h. */
@@ -36,7 +36,7 @@ long long standin_answered(const struct standin *standin);
 /* Lets it end, and waits for that. */
 void standin_stop(struct standin *standin);
 
-/* A store on the stand-in. */
+/* A store on the stand-in. Its table is $BENCH_TABLE, or "locks". */
 ddblock_store *standin_open_store(const struct standin *standin);
 
 /* The three steps of holding a lock, by a name and a number where names are many. They wait for as

@@ -11,6 +11,9 @@
  *     resident_bytes_per_lock least_remaining_ms library_cpu_ms wake_ups requests_per_heartbeat
  *     resident_mib acquire_us_per_lock release_us_per_lock
  *
+ * It stops acquiring when the store is too slow for more. "locks" is how many it got, and the rest
+ * count as lost.
+ *
  * CPU is user and system time of this process while it holds the locks, divided by the heartbeats
  * that it sent meanwhile. library_cpu_ms is that of the library's threads alone, which slept
  * and were woken wake_ups times. Memory is what malloc has given out since before the first lock,
@@ -37,7 +40,8 @@ struct bench {
     ddblock_store *store;
     ddblock_client *client;
     ddblock_lock **locks;
-    long count;
+    long wanted;
+    long count; /* acquired */
     long seconds;
     double spread_ms;
     long lost;
@@ -111,33 +115,49 @@ static void open_client(struct bench *bench, int64_t lease_ms, int64_t heartbeat
     }
 }
 
-static void acquire_some(struct bench *bench, const char *what, long first, long end)
+/* Adds those that it gets to the locks that are held. False if the store was too slow for some. */
+static bool acquire_some(struct bench *bench, const char *what, long count)
 {
-    for (long i = first; i < end; i++) {
+    long first = bench->count;
+
+    for (long i = first; i < first + count; i++) {
         bench->locks[i] = begin_lock(bench->client, what, i);
     }
-    for (long i = first; i < end; i++) {
-        await_lock(bench->locks[i]);
+    for (long i = first; i < first + count; i++) {
+        ddblock_error error;
+        ddblock_status status = ddblock_acquire_wait(bench->locks[i], DDBLOCK_FOREVER, &error);
+
+        if (status == DDBLOCK_OK) {
+            bench->locks[bench->count++] = bench->locks[i];
+        } else if (status == DDBLOCK_UNAVAILABLE && first > 0) {
+            (void)ddblock_release(bench->locks[i], NULL);
+        } else {
+            die(error.message);
+        }
     }
+    return bench->count == first + count;
 }
 
-/* Acquires count locks, named by what and a number. */
+/* Acquires up to count locks, named by what and a number. */
 static void acquire_all(struct bench *bench, const char *what, long count)
 {
     double began = now_ms();
+    bool room = true;
 
-    for (long first = 0; first < count; first += AT_ONCE) {
+    bench->count = 0;
+    for (long first = 0; first < count && room; first += AT_ONCE) {
         double early_ms = began + bench->spread_ms * (double)first / (double)count - now_ms();
 
         if (early_ms > 0) {
             (void)poll(NULL, 0, (int)early_ms);
         }
-        acquire_some(bench, what, first, count - first < AT_ONCE ? count : first + AT_ONCE);
+        room = acquire_some(bench, what, count - first < AT_ONCE ? count - first : AT_ONCE);
     }
+    bench->lost += count - bench->count;
     bench->acquire_ms = now_ms() - began;
 }
 
-static void release_all(struct bench *bench, long count)
+static void release_all(struct bench *bench)
 {
     ddblock_error error = {.status = DDBLOCK_OK};
     double began = now_ms();
@@ -145,7 +165,7 @@ static void release_all(struct bench *bench, long count)
     if (ddblock_client_release_all(bench->client, 60000, &error) != DDBLOCK_OK) {
         (void)fprintf(stderr, "hold_many: %s\n", error.message);
     }
-    for (long i = 0; i < count; i++) {
+    for (long i = 0; i < bench->count; i++) {
         (void)ddblock_release(bench->locks[i], NULL);
     }
     bench->release_ms = now_ms() - began;
@@ -193,13 +213,12 @@ static void run(struct bench *bench)
     struct usage first;
     struct usage last;
     double before;
-    long warm = bench->count < AT_ONCE ? bench->count : AT_ONCE;
 
-    acquire_all(bench, "warm", warm);
-    release_all(bench, warm);
+    acquire_all(bench, "warm", bench->wanted < AT_ONCE ? bench->wanted : AT_ONCE);
+    release_all(bench);
     empty = usage_now(bench);
     before = allocated_bytes();
-    acquire_all(bench, "lock", bench->count);
+    acquire_all(bench, "lock", bench->wanted);
     look(bench);
     bench->least_remaining_ms = INT64_MAX;
     first = usage_now(bench);
@@ -209,7 +228,7 @@ static void run(struct bench *bench)
         bench->allocated_bytes[i] = allocated_bytes() - before;
     }
     last = usage_now(bench);
-    release_all(bench, bench->count);
+    release_all(bench);
     print(bench, &empty, &first, &last);
 }
 
@@ -222,14 +241,14 @@ int main(int argc, char **argv)
         die("usage: hold_many STANDIN LOCKS SECONDS [DELAY_MS [LOST_PERMILLE [LEASE_MS "
             "HEARTBEAT_MS [SPREAD_MS]]]]");
     }
-    bench.count = strtol(argv[2], NULL, 10);
+    bench.wanted = strtol(argv[2], NULL, 10);
     bench.seconds = strtol(argv[3], NULL, 10);
     bench.spread_ms = argc > 8 ? strtod(argv[8], NULL) : 0;
     bench.allocated_bytes = calloc((size_t)bench.seconds + 1, sizeof(double));
-    if (bench.count < 1 || bench.seconds < 1 || bench.allocated_bytes == NULL) {
+    if (bench.wanted < 1 || bench.seconds < 1 || bench.allocated_bytes == NULL) {
         die("LOCKS and SECONDS must be at least 1");
     }
-    bench.locks = calloc((size_t)bench.count, sizeof(ddblock_lock *));
+    bench.locks = calloc((size_t)bench.wanted, sizeof(ddblock_lock *));
     standin_start(&bench.standin, arguments);
     open_client(&bench, argc > 7 ? strtol(argv[6], NULL, 10) : LEASE_MS,
                 argc > 7 ? strtol(argv[7], NULL, 10) : HEARTBEAT_MS);

@@ -7,7 +7,10 @@
  * thousand requests, at random, are carried out and never answered: the connection is closed. It
  * appends each request to the file RECORD, if one is given. On SIGUSR1 it prints how many requests
  * it has answered, and their write units and half read units. standin_table.c lists what it cannot
- * do. */
+ * do.
+ *
+ * If BENCH_ENGINE_PORT is set, it only counts: it relays each connection to that port of 127.0.0.1,
+ * and neither delays nor loses anything. */
 #include <errno.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -23,12 +26,17 @@
 #include "base/heap.h"
 #include "standin_table.h"
 
-enum { CONNECTIONS_MAX = 4096, REQUEST_SIZE_MAX = 64 * 1024, EVENTS = 256 };
+/* When replies are slow, the client for Node.js opens a connection for each of 10,000 locks, and a
+ * relayed one counts twice. */
+enum { CONNECTIONS_MAX = 32768, REQUEST_SIZE_MAX = 64 * 1024, EVENTS = 256 };
 
 struct connection {
-    struct heap_entry due; /* first: the time to send the reply */
-    int fd;                /* -1: not in use */
-    bool lost;             /* the reply is not sent, the connection is closed instead */
+    struct heap_entry due;      /* first: the time to send the reply */
+    int fd;                     /* -1: not in use */
+    bool lost;                  /* the reply is not sent, the connection is closed instead */
+    bool to_engine;             /* it brings replies, not requests */
+    bool reply_due;             /* to the engine: nothing has arrived since the last request */
+    struct connection *partner; /* the other half of a relayed connection; NULL: none */
     struct buffer in;
     struct buffer out;
 };
@@ -41,7 +49,8 @@ struct server {
     uint32_t lost_permille;
     uint64_t answered;
     uint64_t random;
-    FILE *record; /* NULL: none */
+    FILE *record;         /* NULL: none */
+    uint16_t engine_port; /* 0: none */
     int epoll_fd;
     int listen_fd;
     int signal_fd;
@@ -53,7 +62,7 @@ static void die(const char *what)
     exit(1);
 }
 
-static void close_connection(struct server *server, struct connection *connection)
+static void close_half(struct server *server, struct connection *connection)
 {
     heap_set(&server->timers, &connection->due, INSTANT_NEVER);
     (void)close(connection->fd);
@@ -62,29 +71,55 @@ static void close_connection(struct server *server, struct connection *connectio
     buffer_finish(&connection->out);
 }
 
+static void close_connection(struct server *server, struct connection *connection)
+{
+    close_half(server, connection);
+    if (connection->partner != NULL) {
+        close_half(server, connection->partner);
+    }
+}
+
 static bool is_lost(struct server *server)
 {
     server->random = server->random * UINT64_C(6364136223846793005) + 1442695040888963407;
     return (server->random >> 33) % 1000 < server->lost_permille;
 }
 
-/* Replies are small: what the socket does not take at once is a fault of the benchmark. */
+/* Messages are small: what the socket does not take at once is a fault of the benchmark. */
+static bool send_or_close(struct server *server, struct connection *connection, struct bytes bytes)
+{
+    bool sent = send(connection->fd, bytes.data, bytes.size, MSG_NOSIGNAL) == (ssize_t)bytes.size;
+
+    if (!sent) {
+        close_connection(server, connection);
+    }
+    return sent;
+}
+
 static void send_reply(struct server *server, struct connection *connection)
 {
-    ssize_t sent;
-
     heap_set(&server->timers, &connection->due, INSTANT_NEVER);
     if (connection->lost) {
         close_connection(server, connection);
-        return;
+    } else if (send_or_close(server, connection, buffer_bytes(&connection->out))) {
+        server->answered++;
+        buffer_clear(&connection->out);
     }
-    sent = send(connection->fd, connection->out.data, connection->out.size, MSG_NOSIGNAL);
-    if (sent != (ssize_t)connection->out.size) {
-        close_connection(server, connection);
-        return;
-    }
-    server->answered++;
-    buffer_clear(&connection->out);
+}
+
+static void relay_request(struct server *server, struct connection *connection, struct bytes target,
+                          struct bytes body)
+{
+    table_count(server->table, target, body);
+    connection->partner->reply_due = true;
+    (void)send_or_close(server, connection->partner, buffer_bytes(&connection->in));
+}
+
+static void relay_reply(struct server *server, struct connection *connection, struct bytes part)
+{
+    server->answered += connection->reply_due;
+    connection->reply_due = false;
+    (void)send_or_close(server, connection->partner, part);
 }
 
 static void answer(struct server *server, struct connection *connection, struct bytes target,
@@ -123,6 +158,7 @@ static void parse(struct server *server, struct connection *connection)
     const char *end = strstr(text, "\r\n\r\n");
     const char *length = strcasestr(text, "\r\nContent-Length:");
     const char *target = strcasestr(text, "\r\nX-Amz-Target:");
+    struct bytes operation;
     size_t head;
     size_t body;
 
@@ -137,8 +173,12 @@ static void parse(struct server *server, struct connection *connection)
     }
     target++;
     record(server, bytes_from(text, head + body));
-    answer(server, connection, bytes_from(target, strcspn(target, "\r\n")),
-           bytes_from(text + head, body));
+    operation = bytes_from(target, strcspn(target, "\r\n"));
+    if (connection->partner != NULL) {
+        relay_request(server, connection, operation, bytes_from(text + head, body));
+    } else {
+        answer(server, connection, operation, bytes_from(text + head, body));
+    }
     if (connection->fd >= 0) {
         buffer_clear(&connection->in);
     }
@@ -155,28 +195,74 @@ static void receive(struct server *server, struct connection *connection)
         }
         return;
     }
+    if (connection->to_engine) {
+        relay_reply(server, connection, bytes_from(data, (size_t)got));
+        return;
+    }
     buffer_append(&connection->in, bytes_from(data, (size_t)got));
     parse(server, connection);
 }
 
-static void accept_one(struct server *server)
+static void watch(const struct server *server, int fd, uint32_t events)
+{
+    struct epoll_event event = {.events = events, .data.fd = fd};
+
+    if (epoll_ctl(server->epoll_fd, EPOLL_CTL_ADD, fd, &event) != 0) {
+        die("epoll_ctl");
+    }
+}
+
+static struct connection *add_connection(struct server *server, int fd)
 {
     int one = 1;
-    int fd = accept4(server->listen_fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
-    struct epoll_event event = {.events = EPOLLIN, .data.fd = fd};
 
-    if (fd < 0) {
-        return;
-    }
     if (fd >= CONNECTIONS_MAX) {
-        (void)close(fd);
-        return;
+        errno = EMFILE;
+        die("connection");
     }
     (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
     server->connections[fd] = (struct connection){.fd = fd};
     buffer_init(&server->connections[fd].in, REQUEST_SIZE_MAX);
     buffer_init(&server->connections[fd].out, REQUEST_SIZE_MAX);
-    (void)epoll_ctl(server->epoll_fd, EPOLL_CTL_ADD, fd, &event);
+    return &server->connections[fd];
+}
+
+/* Does not block, since a busy engine may take seconds to accept. The client's request waits. */
+static void connect_to_engine(struct server *server, struct connection *client)
+{
+    struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(server->engine_port)};
+    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    if (fd < 0 ||
+        (connect(fd, (struct sockaddr *)&address, sizeof(address)) != 0 && errno != EINPROGRESS)) {
+        die("connect");
+    }
+    client->partner = add_connection(server, fd);
+    client->partner->partner = client;
+    client->partner->to_engine = true;
+    watch(server, fd, EPOLLOUT);
+}
+
+static void begin_relay(const struct server *server, const struct connection *engine)
+{
+    (void)epoll_ctl(server->epoll_fd, EPOLL_CTL_DEL, engine->fd, NULL);
+    watch(server, engine->fd, EPOLLIN);
+    watch(server, engine->partner->fd, EPOLLIN);
+}
+
+static void accept_one(struct server *server)
+{
+    int fd = accept4(server->listen_fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+    struct connection *connection = fd >= 0 ? add_connection(server, fd) : NULL;
+
+    if (connection != NULL && server->engine_port != 0) {
+        connect_to_engine(server, connection);
+    } else if (connection != NULL) {
+        watch(server, fd, EPOLLIN);
+    } else if (errno == EMFILE) {
+        die("accept");
+    }
 }
 
 static int timeout_ms(const struct server *server)
@@ -212,6 +298,7 @@ static void serve(struct server *server)
 
     for (;;) {
         int count = epoll_wait(server->epoll_fd, events, EVENTS, timeout_ms(server));
+        bool incoming = false;
 
         for (int i = 0; i < count; i++) {
             int fd = events[i].data.fd;
@@ -221,24 +308,20 @@ static void serve(struct server *server)
                 return;
             }
             if (fd == server->listen_fd) {
-                accept_one(server);
+                incoming = true;
             } else if (fd == server->signal_fd) {
                 (void)!read(fd, &info, sizeof(info));
                 print_counts(server);
+            } else if ((events[i].events & EPOLLOUT) != 0) {
+                begin_relay(server, &server->connections[fd]);
             } else if (server->connections[fd].fd == fd) {
                 receive(server, &server->connections[fd]);
             }
         }
+        if (incoming) { /* last, so that no event above meets a descriptor that was reused */
+            accept_one(server);
+        }
         send_due(server);
-    }
-}
-
-static void watch(const struct server *server, int fd)
-{
-    struct epoll_event event = {.events = EPOLLIN, .data.fd = fd};
-
-    if (epoll_ctl(server->epoll_fd, EPOLL_CTL_ADD, fd, &event) != 0) {
-        die("epoll_ctl");
     }
 }
 
@@ -262,8 +345,10 @@ static void listen_on_loopback(struct server *server)
 int main(int argc, char **argv)
 {
     struct server server = {.random = 1};
+    const char *engine_port = getenv("BENCH_ENGINE_PORT");
     sigset_t signals;
 
+    server.engine_port = engine_port != NULL ? (uint16_t)strtoul(engine_port, NULL, 10) : 0;
     server.delay = duration_from_ms(argc > 1 ? strtol(argv[1], NULL, 10) : 0);
     server.lost_permille = argc > 2 ? (uint32_t)strtoul(argv[2], NULL, 10) : 0;
     if (argc > 3) {
@@ -284,9 +369,9 @@ int main(int argc, char **argv)
         die("memory");
     }
     listen_on_loopback(&server);
-    watch(&server, server.listen_fd);
-    watch(&server, server.signal_fd);
-    watch(&server, STDIN_FILENO);
+    watch(&server, server.listen_fd, EPOLLIN);
+    watch(&server, server.signal_fd, EPOLLIN);
+    watch(&server, STDIN_FILENO, EPOLLIN);
     serve(&server);
     for (int fd = STDERR_FILENO + 1; fd < CONNECTIONS_MAX; fd++) {
         if (server.connections[fd].fd == fd) {

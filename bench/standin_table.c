@@ -100,16 +100,32 @@ static json_t *answer_write(struct table *table, struct bytes target, const json
     return reply;
 }
 
-static json_t *answer_read(struct table *table, const json_t *body, const char *id)
+static json_t *answer_read(const struct table *table, const char *id)
 {
     json_t *item = json_object_get(table->items, id);
     json_t *reply = json_object();
 
-    table->units.half_reads += json_is_true(json_object_get(body, "ConsistentRead")) ? 2 : 1;
     if (item != NULL) {
         (void)json_object_set(reply, "Item", item);
     }
     return reply;
+}
+
+static void charge(struct table *table, struct bytes target, const json_t *body)
+{
+    if (bytes_equal_string(target, "GetItem")) {
+        table->units.half_reads += json_is_true(json_object_get(body, "ConsistentRead")) ? 2 : 1;
+    } else if (json_object_get(body, "Key") != NULL || json_object_get(body, "Item") != NULL) {
+        table->units.writes++;
+    }
+}
+
+void table_count(struct table *table, struct bytes target, struct bytes text)
+{
+    json_t *body = json_loadb((const char *)text.data, text.size, 0, NULL);
+
+    charge(table, target, body);
+    json_decref(body);
 }
 
 int table_answer(struct table *table, struct bytes target, struct bytes text, struct buffer *reply)
@@ -121,10 +137,10 @@ int table_answer(struct table *table, struct bytes target, struct bytes text, st
     json_t *answer = NULL;
     int status = 200;
 
+    charge(table, target, body);
     if (id != NULL && bytes_equal_string(target, "GetItem")) {
-        answer = answer_read(table, body, id);
+        answer = answer_read(table, id);
     } else if (id != NULL) {
-        table->units.writes++;
         answer = answer_write(table, target, body, id, &status);
     }
     if (answer != NULL) {

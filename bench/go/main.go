@@ -8,6 +8,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -92,7 +93,7 @@ func (s *standin) openClient(lease time.Duration) *dynamolock.Client {
 			return credentials, nil
 		}),
 	})
-	return must(dynamolock.New(db, "locks",
+	return must(dynamolock.New(db, cmp.Or(os.Getenv("BENCH_TABLE"), "locks"),
 		dynamolock.WithPartitionKeyName("id"),
 		dynamolock.WithLeaseDuration(lease),
 		dynamolock.WithHeartbeatPeriod(lease*3/10)))

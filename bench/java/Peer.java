@@ -36,6 +36,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 public final class Peer {
     private static final int AT_ONCE = 100; /* acquisitions */
+    private static final String TABLE = System.getenv().getOrDefault("BENCH_TABLE", "locks");
     /* Which argument of a work is the delay of the stand-in. */
     private static final Map<String, Integer> DELAYS =
             Map.of("cycles", 1, "heartbeats", 2, "next", 3, "crash", 2, "contend", 2);
@@ -90,7 +91,7 @@ public final class Peer {
                 .credentialsProvider(
                         StaticCredentialsProvider.create(AwsBasicCredentials.create("AKIDEXAMPLE", "secret")))
                 .build();
-        return new AmazonDynamoDBLockClient(AmazonDynamoDBLockClientOptions.builder(dynamodb, "locks")
+        return new AmazonDynamoDBLockClient(AmazonDynamoDBLockClientOptions.builder(dynamodb, TABLE)
                 .withPartitionKeyName("id")
                 .withTimeUnit(TimeUnit.MILLISECONDS)
                 .withLeaseDuration(leaseMs)
@@ -285,6 +286,10 @@ public final class Peer {
     }
 
     public static void main(String... given) throws Exception {
+        Thread.currentThread().setUncaughtExceptionHandler((thread, error) -> {
+            error.printStackTrace();
+            System.exit(1); /* the other threads would keep the process alive */
+        });
         String work = given[1];
         String[] rest = Arrays.copyOfRange(given, 2, given.length);
         IntFunction<String> text = i -> i < rest.length ? rest[i] : null;

@@ -62,7 +62,7 @@ function openClient(standin, leaseMs = 10000)
             endpoint: standin.endpoint, region: "us-east-1",
             accessKeyId: "AKIDEXAMPLE", secretAccessKey: "secret"
         }),
-        lockTable: "locks", partitionKey: "id", owner: "bench",
+        lockTable: process.env.BENCH_TABLE ?? "locks", partitionKey: "id", owner: "bench",
         leaseDurationMs: leaseMs, heartbeatPeriodMs: Math.floor(leaseMs * 3 / 10), retryCount: 1000
     });
 }
@@ -169,7 +169,7 @@ async function heartbeats(standin, count, seconds)
     const names = Array.from({ length: count }, (_, i) => `lock-${i}`);
 
     /* On a slow machine, heartbeats can keep the last acquisitions from coming through. Those count as lost. */
-    await Promise.race([sleep(30e3), acquireAll(client, names)]);
+    await Promise.race([sleep(30e3), acquireAll(client, names).catch(console.error)]);
     const before = await standin.counts();
     const countLost = watchHeartbeats(client, 10000);
     const cpu = process.cpuUsage();

@@ -38,6 +38,7 @@ row_of_replies() {
                 10000 "$(count 3000 100)" "$3"
         done
     done
+    awk '$2 > 0 { exit 1 }' "$DATA/$name"-* || die 'this machine cannot hold so many locks'
     printf '| %s | %s µs | %s µs | %s |\n' "$1" "$(median "$name-0" 5)" "$(median "$name-20" 5)" "$(ratio "$name-20" "$name-0" 5)"
 }
 

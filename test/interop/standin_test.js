@@ -14,14 +14,23 @@ const sides = require("./sides.js");
 
 const SCOPE = `${process.env.AWS_ACCESS_KEY_ID}/20260101/${process.env.AWS_REGION}/dynamodb/aws4_request`;
 
-async function startStandin(t, ...options)
+async function startStandin(t, options = [], env = process.env)
 {
-    const child = spawn(process.env.DDBLOCK_STANDIN, options, { stdio: ["pipe", "pipe", "inherit"] });
+    const child = spawn(process.env.DDBLOCK_STANDIN, options, { env, stdio: ["pipe", "pipe", "inherit"] });
 
     t.after(() => child.stdin.end());
-    const { value: port } = await readline.createInterface({ input: child.stdout })[Symbol.asyncIterator]().next();
+    const lines = readline.createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+    const { value: port } = await lines.next();
 
-    return { endpoint: `http://127.0.0.1:${port}`, table: "locks" };
+    return {
+        endpoint: `http://127.0.0.1:${port}`,
+        table: "locks",
+        async counts()
+        {
+            child.kill("SIGUSR1");
+            return (await lines.next()).value;
+        }
+    };
 }
 
 /* [operation, body] of each request in a record. */
@@ -50,11 +59,16 @@ async function send(where, [operation, body])
     return { status: reply.status, ...rest, ...(Message && { Message }) };
 }
 
+function makeTable()
+{
+    const [, endpoint] = sides.engines().find(([name]) => name === "DynamoDB Local");
+    return sides.makeTable(endpoint, "S", "");
+}
+
 /* Returns the status of each reply. */
 async function compare(t, requests)
 {
-    const [, endpoint] = sides.engines().find(([name]) => name === "DynamoDB Local");
-    const engine = await sides.makeTable(endpoint, "S", "");
+    const engine = await makeTable();
     const standin = await startStandin(t);
     const statuses = [];
 
@@ -102,7 +116,7 @@ test("the tool and the npm client", sides.options(1), async t =>
 {
     const folder = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-standin-"));
     const record = path.join(folder, "record");
-    const standin = await startStandin(t, "0", "0", record);
+    const standin = await startStandin(t, ["0", "0", record]);
 
     t.after(() => fs.rmSync(folder, { recursive: true }));
     t.after(sides.endAll);
@@ -182,4 +196,21 @@ test("the Go client", sides.options(1), async t =>
             { Key, UpdateExpression: "SET #isReleased = :released\n" }),
         write("PutItem", FREE, { released }, item("d"))
     ]), [200, 400, 200, 200, 200]);
+});
+
+test("as a relay it counts what DynamoDB Local answers", sides.options(1), async t =>
+{
+    const engine = await makeTable();
+    const env = { ...process.env, BENCH_ENGINE_PORT: new URL(engine.endpoint).port };
+    const relay = { ...await startStandin(t, [], env), table: engine.table };
+    const put = write("PutItem", "attribute_not_exists(#id)", null, item("a"));
+
+    assert.equal((await send(relay, put)).status, 200);
+    assert.equal((await send(relay, put)).status, 400);
+    for (const ConsistentRead of [true, false])
+    {
+        assert.deepEqual(await send(relay, ["GetItem", { Key, ConsistentRead }]), { status: 200, ...item("a") });
+    }
+    assert.deepEqual(await send(engine, ["GetItem", { Key }]), { status: 200, ...item("a") });
+    assert.equal(await relay.counts(), "4 2 3");
 });
