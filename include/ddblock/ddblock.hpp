@@ -716,7 +716,8 @@ class client
         return event;
     }
 
-    /* Releases all locks of this client, within that time. */
+    /* Releases all locks of this client, within that time. The destructor of a lock that was not
+     * released by then still waits, unless never_wait() was called. */
     template <typename... Code> void release_all(milliseconds timeout, Code &...code)
     {
         detail::check(

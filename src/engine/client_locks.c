@@ -56,12 +56,17 @@ static int badness(const struct ddblock_lock *lock)
 static ddblock_status report(const struct ddblock_lock *worst, size_t bad, ddblock_error *error)
 {
     ddblock_status status = worst->answered ? worst->released : DDBLOCK_PENDING;
+    const char *reason = worst->cause != NULL ? worst->cause : ddblock_status_text(status);
+    const char *prefix = "";
     char name[128];
 
+    if (!worst->answered) {
+        prefix = worst->failure != NULL ? "time ran out; the last error was: " : "time ran out ";
+        reason = worst->failure != NULL ? worst->failure : "before the store answered";
+    }
     (void)text_escape(name, sizeof(name), worst->id->partition.value);
-    return status_set(
-        error, status, "%zu %s not released; \"%s\": %s", bad, bad == 1 ? "lock was" : "locks were",
-        name, worst->answered && worst->cause != NULL ? worst->cause : ddblock_status_text(status));
+    return status_set(error, status, "%zu %s not released; \"%s\": %s%s", bad,
+                      bad == 1 ? "lock was" : "locks were", name, prefix, reason);
 }
 
 /* With the mutex held. */

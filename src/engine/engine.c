@@ -175,8 +175,14 @@ static bool is_stopping(struct engine *engine)
     return stopping;
 }
 
+/* Whether closing the store waits for this task. With the mutex held. */
+static bool is_unfinished(const struct task *task)
+{
+    return (task->request != NULL || task->release_paused) && !task->abandoned;
+}
+
 /* Whether closing the store waits for a request, or for what may become one, such as a release that
- * was posted a moment ago or will be retried. By the runner alone. */
+ * was posted a moment ago. By the runner alone. */
 static bool is_awaited(struct engine *engine)
 {
     bool awaited;
@@ -185,10 +191,28 @@ static bool is_awaited(struct engine *engine)
     awaited = engine->posted_first != NULL;
     for (const struct task *task = engine->loop.tasks; task != NULL && !awaited;
          task = task->next) {
-        awaited = (task->request != NULL || task->release_paused) && !task->abandoned;
+        awaited = is_unfinished(task);
     }
     (void)pthread_mutex_unlock(&engine->mutex);
     return awaited;
+}
+
+/* Closing returns nothing, so only the log can report what it leaves undone. */
+static void log_unreleased(struct engine *engine)
+{
+    size_t count = 0;
+
+    (void)pthread_mutex_lock(&engine->mutex);
+    for (const struct task *task = engine->loop.tasks; task != NULL; task = task->next) {
+        count += is_unfinished(task) && task->queue != QUEUE_OTHERS;
+    }
+    (void)pthread_mutex_unlock(&engine->mutex);
+    if (count > 0) {
+        engine_log(engine, DDBLOCK_LOG_WARNING,
+                   "the store was closed with %zu unfinished %s; such a lock may stay busy until "
+                   "its lease ends or, if it is fail-closed, until it is broken",
+                   count, count == 1 ? "release" : "releases");
+    }
 }
 
 static void *run(void *argument)
@@ -216,6 +240,7 @@ static void *run(void *argument)
             store_wait(engine->store, instant_min(next, stop_by));
         }
     }
+    log_unreleased(engine);
     loop_drop_tasks(&engine->loop);
     return NULL;
 }

@@ -110,8 +110,10 @@ static bool has_failed(const struct store_reply *reply)
 static void keep_failure(struct ddblock_lock *lock, const struct store_reply *reply)
 {
     if (has_failed(reply)) {
+        (void)pthread_mutex_lock(&lock->engine->mutex);
         free(lock->failure);
         lock->failure = strdup(reply->message);
+        (void)pthread_mutex_unlock(&lock->engine->mutex);
     }
 }
 

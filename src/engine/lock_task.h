@@ -30,8 +30,10 @@ struct ddblock_lock {
 
     /* Only for the thread that runs the loop. */
     struct machine machine;
-    char *failure; /* the store's sentence for the last request that failed; NULL: none */
     struct look_ahead *ahead; /* while it is being acquired; NULL: no other lock follows */
+
+    /* Written by that thread with the mutex held, which other threads need to read it. */
+    char *failure; /* the store's sentence for the last request that failed; NULL: none */
 
     /* Read and written by any thread without the mutex. */
     _Atomic int64_t deadline_ns; /* INT64_MIN: not held */

@@ -1,5 +1,5 @@
 /* many_test.c - the costs of a client that holds many locks: memory for each, and turns of its
- * thread while nothing is due.
+ * thread while nothing is due; and what becomes of its locks when releases fail at the end.
  *
  * The store carries out everything and remembers nothing, so only the engine is measured. */
 #include <malloc.h>
@@ -103,6 +103,7 @@ static void willing_submit(struct store *store, const struct store_request *requ
     reply->outcome = (struct outcome){.kind = OUTCOME_APPLIED, .token = 1};
     if (self->failures != NULL && atomic_fetch_sub(self->failures, 1) > 0) {
         reply->outcome = (struct outcome){.kind = OUTCOME_FAILED, .status = DDBLOCK_UNAVAILABLE};
+        (void)snprintf(reply->message, sizeof(reply->message), "out of order");
     }
     atomic_fetch_add(&self->submitted, 1);
 }
@@ -159,15 +160,26 @@ struct fixture {
     struct ddblock_lock *locks[LOCKS];
 };
 
+static char last_warning[512];
+
+static void on_log(void *user, ddblock_log_level level, const char *message)
+{
+    (void)user;
+    if (level == DDBLOCK_LOG_WARNING) {
+        (void)snprintf(last_warning, sizeof(last_warning), "%s", message);
+    }
+}
+
 static int set_up(void **state)
 {
     struct fixture *f = calloc(1, sizeof(*f));
 
+    last_warning[0] = '\0';
     f->store = calloc(1, sizeof(*f->store));
     f->store->store.operations = &willing_operations;
     f->store->store.capacity = REPLY_QUEUE_CAPACITY;
     assert_true(waker_open(&f->store->waker));
-    assert_int_equal(engine_open(&f->store->store, NULL, NULL, &f->engine, NULL), DDBLOCK_OK);
+    assert_int_equal(engine_open(&f->store->store, on_log, NULL, &f->engine, NULL), DDBLOCK_OK);
     *state = f;
     return 0;
 }
@@ -289,6 +301,17 @@ TEST_WITH(who_releases_all_is_not_woken_for_each, set_up, tear_down)
     assert_in_range(after.ru_nvcsw - before.ru_nvcsw, 0, LOCKS / 10);
 }
 
+static void close_without_waiting(void **state)
+{
+    struct fixture *f = *state;
+
+    for (int i = 0; f->locks[i] != NULL; i++) {
+        assert_int_equal(lock_release(f->locks[i], 0, NULL), DDBLOCK_PENDING);
+        f->locks[i] = NULL;
+    }
+    (void)tear_down(state);
+}
+
 TEST_WITH(closing_waits_for_releases_that_pause_before_a_retry, set_up, NULL)
 {
     enum { HELD = 3 };
@@ -298,10 +321,24 @@ TEST_WITH(closing_waits_for_releases_that_pause_before_a_retry, set_up, NULL)
     f->store->failures = &failures;
     hold(f, HELD, LEASE_MAX_MS, DDBLOCK_AUTO);
     atomic_store(&failures, 2 * HELD);
-    for (int i = 0; i < HELD; i++) {
-        assert_int_equal(lock_release(f->locks[i], 0, NULL), DDBLOCK_PENDING);
-        f->locks[i] = NULL;
-    }
-    (void)tear_down(state);
+    close_without_waiting(state);
     assert_int_equal(atomic_load(&failures), -HELD);
+    assert_string_equal(last_warning, "");
+}
+
+TEST_WITH(releases_that_keep_failing_are_reported, set_up, NULL)
+{
+    struct fixture *f = *state;
+    atomic_int failures = 0;
+    ddblock_error error;
+
+    f->store->failures = &failures;
+    hold(f, 2, LEASE_MAX_MS, DDBLOCK_AUTO);
+    atomic_store(&failures, 1000000);
+    do {
+        (void)poll(NULL, 0, 10);
+        assert_int_equal(client_release_all(f->client, 0, &error), DDBLOCK_PENDING);
+    } while (strstr(error.message, "the last error was: out of order") == NULL);
+    close_without_waiting(state);
+    assert_non_null(strstr(last_warning, "closed with 2 unfinished releases"));
 }

@@ -196,7 +196,7 @@ TEST_WITH(the_worst_release_is_told, still_set_up, still_tear_down)
     ddblock_error error = {0};
 
     assert_int_equal(client_release_all(f->client, 0, &error), DDBLOCK_PENDING);
-    assert_non_null(strstr(error.message, "3 locks were not released; \"c\": "));
+    assert_non_null(strstr(error.message, "3 locks were not released; \"c\": time ran out before"));
     turn(f); /* two are sent, in their order */
     f->fake.record = (struct record){.kind = RECORD_ABSENT, .acquired_time_unix_ms = -1};
     fake_store_carry_out(&f->fake);
