@@ -7,6 +7,9 @@
  * lost more often than late. A lock with a long lease can afford to be patient. */
 enum { REPLY_MS_MIN = 1000, REPLY_MS_MAX = 5000, URGENT_REPLY_MS_MIN = 100 };
 
+/* Short enough that a second try fits into the five seconds for which a closing store waits. */
+enum { FIRST_RELEASE_REPLY_MS_MAX = 2000 };
+
 static struct instant part_of_lease_until(const struct step *step, int64_t parts)
 {
     int64_t wait_ms = step->machine->config.lease_ms / parts;
@@ -39,6 +42,16 @@ static struct instant renewal_until(const struct step *step)
     struct instant until = instant_min(half_until(step, end), end);
 
     return step->machine->failures == 0 ? instant_min(until, part_of_lease_until(step, 10)) : until;
+}
+
+static struct instant release_reply_until(const struct step *step)
+{
+    struct instant end = step->machine->release_until;
+    struct instant until = instant_min(half_until(step, end), end);
+    struct instant soon =
+        instant_add(step->event->now, duration_from_ms(FIRST_RELEASE_REPLY_MS_MAX));
+
+    return step->machine->failures > 0 ? until : instant_min(until, soon);
 }
 
 static struct request *send(const struct step *step, enum request_kind kind, enum machine_state to)
@@ -158,7 +171,6 @@ void send_release(const struct step *step, enum machine_state to)
         request->forget_ms = machine->config.forget_ms;
     }
     if (to == STATE_RELEASING) {
-        request->give_up_at =
-            instant_min(half_until(step, machine->release_until), machine->release_until);
+        request->give_up_at = release_reply_until(step);
     }
 }

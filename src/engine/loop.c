@@ -142,9 +142,6 @@ static bool settle_quota(struct loop *loop, struct task *task, const struct outc
     if (outcome->kind == OUTCOME_FAILED && !status_is_retryable(outcome->status)) {
         return false; /* another try cannot fix it, and mostly there is none */
     }
-    if (task->queue == QUEUE_RELEASES && !task->submitted) {
-        return false; /* it only waited behind others: long pauses would leave the store idle */
-    }
     return !quota_take(quota, outcome->status, &task->retry_cost);
 }
 
@@ -183,18 +180,27 @@ static uint64_t tag_of(const struct task *task)
     return (uint64_t)(uintptr_t)task;
 }
 
+/* A release that timed out behind others says nothing about the store. Its retry needs no quota,
+ * whose long pauses would leave the store idle, and no jitter, which would shuffle the backlog: a
+ * file writes it twice as fast in order. */
+static bool is_backlogged(const struct task *task)
+{
+    return task->queue == QUEUE_RELEASES && task->request != NULL && !task->submitted;
+}
+
 /* One step of one task, and all that follows from it. False if the task has ended. */
 static bool step(struct loop *loop, struct task *task, enum event_kind kind,
                  const struct store_reply *reply)
 {
+    bool backlogged = is_backlogged(task);
     struct event event = {
         .kind = kind,
         .now = loop->host.now(loop->host.user),
         .wall_ms = loop->host.wall_ms(loop->host.user),
-        .random = next_random(loop),
+        .random = backlogged ? 0 : next_random(loop),
         .fresh = &loop->fresh,
         .outcome = reply != NULL ? &reply->outcome : NULL,
-        .spent = reply != NULL && settle_quota(loop, task, &reply->outcome),
+        .spent = reply != NULL && !backlogged && settle_quota(loop, task, &reply->outcome),
     };
     struct effects effects;
     struct task *next = NULL;

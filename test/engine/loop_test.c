@@ -42,6 +42,7 @@ struct asking_task {
     int left;               /* how often it still asks */
     int failures;           /* not spent */
     int failures_spent;
+    uint32_t random; /* of the last event */
     bool ended;
 };
 
@@ -50,6 +51,7 @@ static struct effects step(struct task *task, const struct event *event)
     struct asking_task *self = (struct asking_task *)task;
     struct effects effects = {.wake_at = INSTANT_NEVER};
 
+    self->random = event->random;
     if (event->kind == EVENT_REPLY && event->outcome->kind == OUTCOME_FAILED) {
         self->failures += event->spent ? 0 : 1;
         self->failures_spent += event->spent ? 1 : 0;
@@ -263,7 +265,7 @@ TEST(endless_heartbeats_leave_releases_one_request_in_sixteen)
     loop_finish(&w.loop);
 }
 
-TEST(releases_that_waited_too_long_take_nothing_from_the_quota)
+TEST(releases_that_waited_too_long_need_neither_quota_nor_jitter)
 {
     struct asking_task releases[RELEASES];
     struct world w;
@@ -273,6 +275,7 @@ TEST(releases_that_waited_too_long_take_nothing_from_the_quota)
     clock_time = instant_add(clock_time, duration_from_ms(500));
     (void)loop_turn(&w.loop);
     assert_int_equal(releases[RELEASES - 1].failures, 1);
+    assert_int_equal(releases[RELEASES - 1].random, 0);
     loop_finish(&w.loop);
 }
 
@@ -285,6 +288,7 @@ TEST(releases_that_the_store_fails_use_up_the_quota)
     w.store.outcome = (struct outcome){.kind = OUTCOME_FAILED, .status = DDBLOCK_UNAVAILABLE};
     run_to_the_end(&w);
     assert_int_equal(releases[RELEASES - 1].failures_spent, 1);
+    assert_int_not_equal(releases[RELEASES - 1].random, 0);
     loop_finish(&w.loop);
 }
 

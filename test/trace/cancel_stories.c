@@ -211,17 +211,18 @@ TEST(giving_back_has_an_end)
     EXPECT_TRACE(&w, "[   0] A  acquire -> ACQUIRE A1\n"
                      "[   0] A  cancel\n"
                      "[  10] A  applied -> RELEASE A1\n"
-                     "[5010] A  no reply\n"
-                     "[5022] A  tick -> RELEASE A1\n"
-                     "[7516] A  no reply\n"
-                     "[7541] A  tick -> RELEASE A1\n"
-                     "[8775] A  no reply\n"
-                     "[8825] A  tick -> RELEASE A1\n"
-                     "[9417] A  no reply\n"
-                     "[9517] A  tick -> RELEASE A1\n"
-                     "[9763] A  no reply\n"
-                     "[9963] A  tick -> RELEASE A1\n"
-                     "[10010] A  no reply -> not acquired: CANCELLED, end\n");
+                     "[2010] A  no reply\n"
+                     "[2022] A  tick -> RELEASE A1\n"
+                     "[6016] A  no reply\n"
+                     "[6041] A  tick -> RELEASE A1\n"
+                     "[8025] A  no reply\n"
+                     "[8075] A  tick -> RELEASE A1\n"
+                     "[9042] A  no reply\n"
+                     "[9142] A  tick -> RELEASE A1\n"
+                     "[9576] A  no reply\n"
+                     "[9776] A  tick -> RELEASE A1\n"
+                     "[9893] A  no reply\n"
+                     "[10010] A  tick -> not acquired: CANCELLED, end\n");
 
     w = world_open();
     w.latency_ms = 5;

@@ -50,9 +50,9 @@ TEST(a_release_after_a_doubt_that_finds_nothing_has_released)
     EXPECT_TRACE(&w, "[   0] A  acquire -> PUT A1\n"
                      "[   0] A  applied -> acquired token 0\n"
                      "[   0] A  release -> DELETE A1\n"
-                     "[5000] A  no reply\n"
-                     "[5012] A  tick -> DELETE A1\n"
-                     "[5012] A  refused by nothing -> released: OK, end\n");
+                     "[2000] A  no reply\n"
+                     "[2012] A  tick -> DELETE A1\n"
+                     "[2012] A  refused by nothing -> released: OK, end\n");
 }
 
 TEST(a_release_after_a_doubt_that_finds_another_is_in_doubt)
@@ -65,15 +65,15 @@ TEST(a_release_after_a_doubt_that_finds_another_is_in_doubt)
     world_release(&w, A);
     world_run(&w, 100);
     world_acquire(&w, B, PATIENCE_ATTEMPTS(0));
-    world_run(&w, 5100);
+    world_run(&w, 2100);
     EXPECT_TRACE(&w, "[   0] A  acquire -> PUT A1\n"
                      "[   0] A  applied -> acquired token 0\n"
                      "[   0] A  release -> DELETE A1\n"
                      "[ 100] B  acquire -> PUT B1\n"
                      "[ 100] B  applied -> acquired token 0\n"
-                     "[5000] A  no reply\n"
-                     "[5012] A  tick -> DELETE A1\n"
-                     "[5012] A  refused by B1 closed -> released: IN_DOUBT\n");
+                     "[2000] A  no reply\n"
+                     "[2012] A  tick -> DELETE A1\n"
+                     "[2012] A  refused by B1 closed -> released: IN_DOUBT\n");
     w.quiet = true;
     world_run(&w, 400000);
     assert_true(w.actors[A].ended);
