@@ -43,7 +43,6 @@ struct asking_task {
     int failures;           /* not spent */
     int failures_spent;
     uint32_t random; /* of the last event */
-    bool ended;
 };
 
 static struct effects step(struct task *task, const struct event *event)
@@ -59,7 +58,6 @@ static struct effects step(struct task *task, const struct event *event)
         assert_false(event->spent);
     }
     if (self->left == 0) {
-        self->ended = true;
         effects.ended = true;
         return effects;
     }
@@ -228,29 +226,7 @@ static void open_with_releases(struct world *w, struct asking_task *releases)
     }
 }
 
-/* Each turn sends one request, and the next turn takes its reply. */
-static void answer(struct world *w, int requests)
-{
-    for (int i = 0; i <= requests; i++) {
-        (void)loop_turn(&w->loop);
-    }
-}
-
-TEST(a_heartbeat_goes_before_releases_that_came_first)
-{
-    struct asking_task holder = {.task = {.operations = &task_asks}, .urgent = true, .left = 1};
-    struct asking_task releases[RELEASES];
-    struct world w;
-
-    open_with_releases(&w, releases);
-    assert_true(loop_start(&w.loop, &holder.task));
-    answer(&w, 1);
-    assert_true(holder.ended);
-    run_to_the_end(&w);
-    loop_finish(&w.loop);
-}
-
-TEST(endless_heartbeats_leave_releases_one_request_in_sixteen)
+TEST(heartbeats_go_first_but_leave_releases_one_request_in_sixteen)
 {
     struct asking_task holder = {.task = {.operations = &task_asks}, .urgent = true, .left = 1000};
     struct asking_task releases[RELEASES];
@@ -258,9 +234,11 @@ TEST(endless_heartbeats_leave_releases_one_request_in_sixteen)
 
     open_with_releases(&w, releases);
     assert_true(loop_start(&w.loop, &holder.task));
-    answer(&w, 3 * 16);
-    assert_true(releases[2].ended);
-    assert_false(releases[3].ended);
+    /* Each turn takes the reply to the last request, and sends the next one. */
+    for (size_t answered = 0; answered <= 48; answered++) {
+        (void)loop_turn(&w.loop);
+        assert_int_equal(w.loop.task_count, 1 + RELEASES - answered / 16);
+    }
     run_to_the_end(&w);
     loop_finish(&w.loop);
 }

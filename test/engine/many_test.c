@@ -133,9 +133,12 @@ static void willing_wake(struct store *store)
     waker_wake(&from_store(store)->waker);
 }
 
+static unsigned turns_at_close;
+
 static void willing_destroy(struct store *store, bool forked)
 {
     (void)forked;
+    turns_at_close = atomic_load(&from_store(store)->turns);
     waker_close(&from_store(store)->waker);
     free(store);
 }
@@ -331,14 +334,17 @@ TEST_WITH(releases_that_keep_failing_are_reported, set_up, NULL)
     struct fixture *f = *state;
     atomic_int failures = 0;
     ddblock_error error;
+    int polls = 0;
 
     f->store->failures = &failures;
     hold(f, 2, LEASE_MAX_MS, DDBLOCK_AUTO);
     atomic_store(&failures, 1000000);
     do {
+        assert_true(++polls < 2000);
         (void)poll(NULL, 0, 10);
         assert_int_equal(client_release_all(f->client, 0, &error), DDBLOCK_PENDING);
     } while (strstr(error.message, "the last error was: out of order") == NULL);
     close_without_waiting(state);
     assert_non_null(strstr(last_warning, "closed with 2 unfinished releases"));
+    assert_in_range(turns_at_close, 1, 5000); /* the thread sleeps between retries */
 }
