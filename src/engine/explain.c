@@ -61,6 +61,39 @@ static void explain_done(ddblock_error *error, const struct machine *machine)
     }
 }
 
+static void explain_not_free(ddblock_error *error, const struct machine *machine)
+{
+    const ddblock_status status = DDBLOCK_NOT_ACQUIRED;
+    char who[HOLDER_SIZE];
+
+    if (record_is_released(&machine->seen)) { /* while it settled */
+        (void)status_set(error, status, "the lock was released by somebody else: %s",
+                         holder(who, &machine->seen));
+    } else if (machine->seen.kind == RECORD_FAIL_OPEN && machine->patience.slots > 1) {
+        (void)status_set(error, status, "%u hold the lock, which is the limit; one of them is %s%s",
+                         machine->patience.slots, holder(who, &machine->seen),
+                         guard(&machine->seen));
+    } else if (machine->seen.kind == RECORD_FAIL_OPEN || machine->seen.kind == RECORD_FAIL_CLOSED) {
+        (void)status_set(error, status, "the lock is held by %s%s", holder(who, &machine->seen),
+                         guard(&machine->seen));
+    } else if (machine->seen.kind == RECORD_STRANGER) {
+        (void)status_set(error, status, "an item that is not a lock is in the way: %s",
+                         machine->seen.defect);
+    } else {
+        (void)status_set(error, status, "the lock was not free in time");
+    }
+}
+
+/* The lock may have been free for long, for example if too many waiters get the table throttled. */
+static void add_failure(ddblock_error *error, const char *failure)
+{
+    const ddblock_error seen = *error;
+
+    (void)status_set(error, seen.status,
+                     "%s; that may have changed, since the last request failed: %s", seen.message,
+                     failure);
+}
+
 void explain_not_acquired(ddblock_error *error, ddblock_status status,
                           const struct machine *machine, const char *failure)
 {
@@ -69,22 +102,10 @@ void explain_not_acquired(ddblock_error *error, ddblock_status status,
 
     switch (status) {
     case DDBLOCK_NOT_ACQUIRED:
-        if (record_is_released(&machine->seen)) { /* while it settled */
-            (void)status_set(error, status, "the lock was released by somebody else: %s",
-                             holder(who, &machine->seen));
-        } else if (machine->seen.kind == RECORD_FAIL_OPEN && machine->patience.slots > 1) {
-            (void)status_set(
-                error, status, "%u hold the lock, which is the limit; one of them is %s%s",
-                machine->patience.slots, holder(who, &machine->seen), guard(&machine->seen));
-        } else if (machine->seen.kind == RECORD_FAIL_OPEN ||
-                   machine->seen.kind == RECORD_FAIL_CLOSED) {
-            (void)status_set(error, status, "the lock is held by %s%s", holder(who, &machine->seen),
-                             guard(&machine->seen));
-        } else if (machine->seen.kind == RECORD_STRANGER) {
-            (void)status_set(error, status, "an item that is not a lock is in the way: %s",
-                             machine->seen.defect);
-        } else {
-            (void)status_set(error, status, "the lock was not free in time");
+        explain_not_free(error, machine);
+        if (machine->failures > 0) {
+            add_failure(error,
+                        failure[0] != '\0' ? failure : ddblock_status_text(machine->last_failure));
         }
         break;
     case DDBLOCK_DONE:

@@ -160,6 +160,17 @@ time_of() {
     shows ddblock_request_failures_total throttled
 }
 
+@test "a waiter that is throttled until its time is over says so" {
+    local waiter
+    start_job --lease 10m
+    "$DDBLOCK" run "${PLACE[@]}" --verbose --wait 8s "$LOCK" -- true 2>waits 3>&- &
+    waiter=$!
+    wait_until grep -s "held by" waits
+    tell_front throttle 1000 10
+    expect_end 75 "$waiter"
+    grep "the lock is held by .*the last request failed: DynamoDB asks for fewer requests" waits
+}
+
 @test "a key is rotated while a job runs" {
     start_job "${PATIENT[@]}"
     tell_front expire OLD
