@@ -23,9 +23,6 @@
  * lock over. If that is not enough, the next run continues from there. */
 enum { TAKE_OVER_MS_MAX = 60000 };
 
-/* How often the line that shows the holder is updated. */
-enum { LINE_PERIOD_MS = 500 };
-
 /* How long the end of a run waits for an answer to the release of a lock that expires by itself:
  * less than the ten seconds that a container has to end. The library's whole patience, half a
  * minute, is for locks that fail closed, which a person would have to end, and for successes, which
@@ -203,7 +200,11 @@ static ddblock_status wait_for_lock(struct lock_session *session, struct waiting
             break;
         }
         waiting_show(waiting, session->lock);
-        events_wait(&session->events, session->lock, LINE_PERIOD_MS);
+        /* Nothing wakes us for another try, or when an earlier lock is lost. */
+        events_wait(&session->events, session->lock,
+                    status != DDBLOCK_PENDING || session->before != NULL
+                        ? LINE_PERIOD_MS
+                        : waiting_idle_ms(waiting));
     }
     waiting_clear(waiting);
     if (cancelled) {

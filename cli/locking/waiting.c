@@ -196,6 +196,14 @@ void waiting_show(struct waiting *waiting, ddblock_lock *lock)
     }
 }
 
+int64_t waiting_idle_ms(const struct waiting *waiting)
+{
+    int64_t due_ms = waiting->next_ms < waiting->limit_ms ? waiting->next_ms : waiting->limit_ms;
+    int64_t periods = (due_ms - waiting_ms(waiting)) / LINE_PERIOD_MS;
+
+    return waiting->on_terminal || periods < 1 ? LINE_PERIOD_MS : periods * LINE_PERIOD_MS;
+}
+
 void waiting_begin(struct waiting *waiting)
 {
     waiting->next_ms += waiting_ms(waiting);

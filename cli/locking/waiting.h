@@ -9,6 +9,9 @@
 
 #include "options/location.h"
 
+/* How often the line that shows the holder is updated. */
+enum { LINE_PERIOD_MS = 500 };
+
 struct waiting {
     const struct location *location;
     bool on_terminal; /* the line is wanted, and there is a terminal for it */
@@ -32,6 +35,10 @@ void waiting_begin(struct waiting *waiting);
 
 /* Looks whom the lock waits for and shows it; verbosely also as a message for each new holder. */
 void waiting_show(struct waiting *waiting, ddblock_lock *lock);
+
+/* For how long waiting_show has nothing new to show, unless the lock changes: one or more periods.
+ */
+int64_t waiting_idle_ms(const struct waiting *waiting);
 
 /* Clears the line, if there is one. */
 void waiting_clear(struct waiting *waiting);
