@@ -1,9 +1,10 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # growth.bash - whether time and memory grow in proportion to locks, items and waiters.
 
-# row_of_locks TITLE PLACE LOCKS: with a lease of a minute, for two heartbeat periods.
+# row_of_locks TITLE PLACE LOCKS: with a lease of a minute, until the second heartbeats are over. In a file they
+# come in a burst, which would count as time to release.
 row_of_locks() {
-    "$PROGRAMS/hold_many" "$2" "$3" "$(count 38 1)" 5 0 60000 "$(count 20000 200)" | awk -v title="$1" '{
+    "$PROGRAMS/hold_many" "$2" "$3" "$(count 45 1)" 5 0 60000 "$(count 20000 200)" | awk -v title="$1" '{
         printf "| %s | %s | %.0f s | %s µs | %s µs | %.0f µs | %s | %.0f MiB |\n", title, $1, $9 / 1000, $14, $15, $5, $6, $13 }'
 }
 

@@ -103,9 +103,42 @@ section_waiters() {
     mkfifo "$scratch/end"
     echo '| processes that wait | cores that they use | from a release to the next command, median | longest |'
     echo '| --- | --- | --- | --- |'
-    for many in $(count '100 1000' '11 12'); do
+    for many in $(count '100 1000 3000' '11 12'); do
         read -r -a line <<<"$(wait_in_file "$many")"
         printf '| %s | %s | %s ms | %s ms |\n' "$many" "${line[@]}"
+    done
+    load
+}
+
+# row_of_jobs COUNT LIMIT SECONDS: so many runs start at the same moment, when their pipe is closed.
+row_of_jobs() {
+    local pids=() i pid began gate opener failed=0
+    # shellcheck disable=SC2094 # the two ends of a pipe
+    exec {opener}<>"$scratch/gate" {gate}<"$scratch/gate"
+    for ((i = 0; i < $1; i++)); do
+        {
+            exec {opener}>&-
+            read -r -u "$gate" || true
+            exec "$TOOL" run --quiet --wait 5m --limit "$2" --file "$scratch/jobs" lock -- sleep "$3"
+        } &
+        pids+=("$!")
+    done
+    began=$EPOCHREALTIME
+    exec {opener}>&- {gate}<&-
+    for pid in "${pids[@]}"; do
+        wait "$pid" || failed=$((failed + 1))
+    done
+    printf '| %s | %s | %s s | %s s | %s |\n' "$@" "$(calculate "$EPOCHREALTIME - $began" 1)" "$failed"
+}
+
+section_jobs() {
+    local many
+    mkfifo "$scratch/gate"
+    echo '| jobs | `--limit` | each sleeps for | all are done after | failed |'
+    echo '| --- | --- | --- | --- | --- |'
+    for many in $(count '100 1000' 20); do
+        row_of_jobs "$many" 1 0
+        row_of_jobs "$many" 16 0.1
     done
     load
 }

@@ -338,7 +338,9 @@ typedef struct ddblock_client_options {
                                     1 … 2^31-1; default DDBLOCK_AUTO: a fortieth of
                                     the lease, and up to three times that while the same
                                     holder keeps the lock, but 20 … 5000. A wait begins
-                                    with shorter periods, from an eighth of this one */
+                                    with shorter periods, from an eighth of this one. In a
+                                    file, waiters behind eight others are woken for their
+                                    turn, and by default look less often */
     int64_t drift_ppm;           /* how inaccurate the rate of a clock may be, 0 …
                                     100000; default 500. The holder gives the lock up
                                     twice this share of the lease (at least 1 ms) early */

@@ -18,7 +18,7 @@ struct machine_config {
     uint32_t drift_ppm;
     uint32_t tries; /* after how many failures in a row an acquisition fails; 0: TRIES_DEFAULT */
     bool trust_local_time;
-    bool poll_grows; /* fail-open: while one holder keeps the lock */
+    bool poll_grows; /* fail-open: while one holder keeps the lock, and in a crowd */
     /* Fail-open: a wait begins with looks after this part of poll, 10 for a tenth. 0: all of it. */
     uint8_t first_poll;
     int64_t lease_ms;               /* fail-open */

@@ -74,6 +74,17 @@ struct duration pace_poll(struct duration poll, struct duration held)
     return period.ns > poll.ns ? period : poll;
 }
 
+/* A waiter in a crowd is woken for its turn. It still polls, since those ahead may be stopped:
+ * often enough that a living holder does not look dead, and again before its time is over. */
+struct duration pace_poll_in_crowd(struct duration poll, const struct record *holder,
+                                   struct duration left)
+{
+    struct duration most = duration_min(duration_scale(left, 1, 2), duration_from_ms(POLL_MS_MAX));
+    struct duration period = duration_min(duration_from_ms(holder->lease_ms / 3), most);
+
+    return period.ns > poll.ns ? period : poll;
+}
+
 /* Twice the error of a clock's rate: the holder's may run slow while the waiter's runs
  * fast. docs/protocol.md, "Time". */
 struct duration pace_margin(const struct machine_config *config)

@@ -46,6 +46,7 @@ struct record {
                        its lease */
     bool guarded;   /* fail-open: processes work under the lock that keep it, whatever its lease
                        says */
+    bool crowded;   /* fail-open: many others wait for it, and the store will report our turn */
     int stopped_pid; /* fail-open: the holder's, if it is stopped; 0: it is not, or nobody has
                         looked */
     /* Of a bad one or a stranger: a sentence's end, "its leaseDurationMs is …"; of one that is

@@ -92,6 +92,22 @@ static void next_attempt(const struct step *step)
     }
 }
 
+/* Until the waiter gives up. */
+static struct duration time_left(const struct step *step)
+{
+    const struct machine *machine = step->machine;
+    struct instant end = machine->attempts_left > 0 ? INSTANT_NEVER : machine->attempt_end;
+
+    return instant_until(step->event->now, instant_min(machine->limit, end));
+}
+
+/* True if the waiter can rest until the store reports its turn. */
+static bool is_in_crowd(const struct step *step)
+{
+    return step->machine->config.poll_grows && step->machine->seen.crowded &&
+           time_left(step).ns > 0;
+}
+
 void watch_continue(const struct step *step)
 {
     struct machine *machine = step->machine;
@@ -100,7 +116,7 @@ void watch_continue(const struct step *step)
     assert(machine->watched);
     if (!instant_before(now, machine->take_over_at)) {
         send_take_over(step);
-    } else if (machine->untried > 1) {
+    } else if (machine->untried > 1 && !is_in_crowd(step)) {
         next_slot(step);
     } else if (!instant_before(now, machine->limit)) {
         watch_no_longer(step);
@@ -140,11 +156,8 @@ bool watch_is_pausing(const struct machine *machine)
 /* For how long the same holder has kept the lock, or until the waiter gives up, if that is less. */
 static struct duration steady_time(const struct step *step)
 {
-    const struct machine *machine = step->machine;
-    struct instant end = machine->attempts_left > 0 ? INSTANT_NEVER : machine->attempt_end;
-
-    return duration_min(instant_until(machine->holder_since, step->event->now),
-                        instant_until(step->event->now, instant_min(machine->limit, end)));
+    return duration_min(instant_until(step->machine->holder_since, step->event->now),
+                        time_left(step));
 }
 
 /* Many a lock is held for milliseconds only. So a waiter looks again after as long as it has waited
@@ -162,7 +175,12 @@ static struct duration look_period(const struct step *step)
         config->poll_grows ? pace_poll(config->poll, steady_time(step)) : config->poll;
 
     period = duration_min(waited.ns < first.ns ? first : waited, period);
-    return pace_at_least_1_ms(duration_scale(period, 1, slots));
+    period = pace_at_least_1_ms(duration_scale(period, 1, slots));
+    if (is_in_crowd(step)) {
+        return pace_poll_in_crowd(period, &step->machine->seen,
+                                  duration_scale(time_left(step), 1, slots));
+    }
+    return period;
 }
 
 /* An attempt is as long as the holder's lease. With several slots another round follows, in which

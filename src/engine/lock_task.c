@@ -145,12 +145,14 @@ static bool keep_holder(struct ddblock_lock *lock, const struct store_reply *rep
 }
 
 /* Of the holders of several slots one is told of, so that they do not alternate; but always the one
- * who is taken over. With the mutex held. */
+ * who is taken over, and in a crowd the one seen last, since a round takes longer than a lease.
+ * With the mutex held. */
 static bool is_to_be_told(struct ddblock_lock *lock, const struct effects *effects)
 {
     uint8_t slot = lock->machine.seen_slot;
 
-    if (lock->slots == NULL || lock->holder == NULL || effects->request.kind == REQUEST_TAKE_OVER) {
+    if (lock->slots == NULL || lock->holder == NULL || lock->machine.seen.crowded ||
+        effects->request.kind == REQUEST_TAKE_OVER) {
         lock->holder_slot = slot;
     }
     return lock->holder_slot == slot;

@@ -227,7 +227,7 @@ static bool step(struct loop *loop, struct task *task, enum event_kind kind,
     task->release_paused = effects.release_paused;
     task->watching = effects.watching;
     if (task->watching) {
-        store_watch(loop->store, task->id);
+        store_watch(loop->store, tag_of(task), task->id);
     }
     if (task->line != NULL && task->operations->is_out_of_the_way(task)) {
         next = lines_leave(&loop->lines, task);
@@ -344,6 +344,7 @@ static void submit(struct loop *loop, struct task *task)
     struct store_request request = {
         .tag = tag_of(task),
         .id = task->id,
+        .name = task->name,
         .owner = task->owner,
         .data = task->data,
         .page = task->page,

@@ -21,7 +21,9 @@
 struct store_request {
     uint64_t tag; /* comes back with the reply, until which the others stay alive: */
     const struct lock_id *id;
-    const char *owner;            /* what ACQUIRE*, TAKE_OVER write */
+    const struct lock_id
+        *name;         /* the same for all slots of a lock with a limit; NULL: of an errand */
+    const char *owner; /* what ACQUIRE*, TAKE_OVER write */
     const struct item_data *data; /* what requests with ask->data write */
     struct page *page;            /* of a LIST; the store's until the reply */
     const struct request *ask;
@@ -63,8 +65,9 @@ struct store_operations {
     void (*recall)(struct store *store, uint64_t tag);
 
     /* Calls store.changed when the lock's holder releases it or dies, if the store can notice
-     * that: maybe never, and maybe without reason. */
-    void (*watch)(struct store *store, const struct lock_id *id);
+     * that: maybe never, and maybe without reason. If the last reply for this tag was crowded, it
+     * does so when the crowd has made room. */
+    void (*watch)(struct store *store, uint64_t tag, const struct lock_id *id);
 
     /* The lock that the requests with this tag got is held on by another process, or by none yet.
      */
@@ -135,10 +138,10 @@ static inline void store_recall(struct store *store, uint64_t tag)
     }
 }
 
-static inline void store_watch(struct store *store, const struct lock_id *id)
+static inline void store_watch(struct store *store, uint64_t tag, const struct lock_id *id)
 {
     if (store->operations->watch != NULL) {
-        store->operations->watch(store, id);
+        store->operations->watch(store, tag, id);
     }
 }
 

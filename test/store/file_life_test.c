@@ -303,8 +303,8 @@ TEST_WITH(a_command_keeps_the_lock_of_its_dead_holder, folder_set_up, folder_tea
     store->changed_user = &changed;
     assert_false(look(store).abandoned);
     assert_int_equal(take_over(store).kind, OUTCOME_REFUSED); /* though its lease may be over */
-    store_watch(store, &id);
-    store_watch(store, &id);
+    store_watch(store, 1, &id);
+    store_watch(store, 1, &id);
     assert_int_not_equal(sem_trywait(&changed), 0);
 
     assert_int_equal(kill(command, SIGKILL), 0);
@@ -324,11 +324,11 @@ TEST_WITH(a_release_is_told, folder_set_up, folder_tear_down)
     assert_int_equal(sem_init(&changed, 0, 0), 0);
     store->changed = post;
     store->changed_user = &changed;
-    store_watch(store, &id);
+    store_watch(store, 1, &id);
     release(holder, guid);
     assert_int_equal(sem_wait(&changed), 0);
     (void)acquire(store, REQUEST_ACQUIRE);
-    store_watch(holder, &id); /* given up with the store */
+    store_watch(holder, 1, &id); /* given up with the store */
     store_destroy(holder, false);
     store_destroy(store, false);
 }

@@ -117,6 +117,42 @@ TEST(a_busy_file_is_tried_again_and_read)
     lock_id_destroy(id);
 }
 
+TEST(a_held_lock_is_refused_while_the_file_is_busy)
+{
+    struct contract *contract = *state;
+    struct lock_id *id = contract_id();
+    struct request first = contract_request(REQUEST_ACQUIRE);
+    struct request second = contract_request(REQUEST_ACQUIRE);
+    sqlite3 *db = open_raw(contract);
+
+    (void)contract_expect(contract, id, &first, OUTCOME_APPLIED);
+    run_sql(db, "BEGIN IMMEDIATE");
+    assert_int_equal(contract_expect(contract, id, &second, OUTCOME_REFUSED).record.token, 1);
+    assert_int_equal(sqlite3_close(db), SQLITE_OK);
+    lock_id_destroy(id);
+}
+
+/* Without backoff there would be over 200 tries. A slow machine only makes fewer. */
+TEST(an_acquisition_backs_off_from_a_busy_file)
+{
+    struct contract *contract = *state;
+    struct lock_id *id = contract_id();
+    struct request ask = contract_request(REQUEST_ACQUIRE);
+    sqlite3 *db = open_raw(contract);
+    unsigned tries = 0;
+
+    (void)contract_look(contract, id);
+    run_sql(db, "BEGIN IMMEDIATE");
+    ask.give_up_at = instant_add(clock_now(), duration_from_ms(1000));
+    submit(contract, 1, id, &ask);
+    for (; store_take_reply(plain_store(contract)) == NULL; tries++) {
+        store_wait(plain_store(contract), INSTANT_NEVER);
+    }
+    assert_in_range(tries, 1, 80);
+    assert_int_equal(sqlite3_close(db), SQLITE_OK);
+    lock_id_destroy(id);
+}
+
 TEST(what_comes_too_late_is_not_tried)
 {
     struct contract *contract = *state;

@@ -146,6 +146,49 @@ TEST(a_waiter_looks_more_often_again_before_its_last_attempt_ends)
     assert_in_range(requests_until(&w, 59500), 9, 10);
 }
 
+/* A holder with a lease of 3 s, whom many wait for. */
+static struct world world_crowded(bool poll_grows)
+{
+    struct world w = world_open();
+    struct record holder = world_record("other", 4, 3000);
+
+    holder.guarded = true;
+    holder.crowded = true;
+    w.quiet = true;
+    w.config.poll_grows = poll_grows;
+    world_put(&w, holder);
+    return w;
+}
+
+TEST(a_waiter_in_a_crowd_looks_three_times_in_a_lease_and_before_it_gives_up)
+{
+    struct world w = world_crowded(true);
+
+    world_acquire(&w, A, PATIENCE_MS(30000));
+    assert_int_equal(requests_until(&w, 9500), 9);
+    (void)requests_until(&w, 29200);
+    assert_in_range(requests_until(&w, 29999), 3, 5);
+}
+
+TEST(a_waiter_in_a_crowd_looks_at_one_slot_at_a_time)
+{
+    struct world w = world_crowded(true);
+    struct machine_patience patience = PATIENCE_FOREVER;
+
+    patience.slots = 16;
+    world_acquire(&w, A, patience);
+    world_run(&w, 9500);
+    assert_int_equal(w.requests, 10);
+}
+
+TEST(a_poll_period_that_was_set_applies_in_a_crowd_too)
+{
+    struct world w = world_crowded(false);
+
+    world_acquire(&w, A, PATIENCE_FOREVER);
+    assert_int_equal(requests_until(&w, 1000), 10);
+}
+
 TEST(a_poll_period_that_was_set_does_not_grow)
 {
     struct world w = world_open();

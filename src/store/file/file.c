@@ -24,6 +24,9 @@
 #define RETRY_MIN_NS         INT64_C(1000000)
 #define RETRY_JITTER_STEP_NS INT64_C(16000) /* times 0 … 255 */
 
+/* For acquisitions that pause doubles with every second try, up to 80 ms. */
+enum { RETRY_DOUBLINGS_MAX = 4 };
+
 /* How many stores are open, and in which process. */
 static atomic_int open_stores;
 static _Atomic uint64_t open_process;
@@ -65,6 +68,7 @@ static void file_submit(struct store *store, const struct store_request *request
     assert(file->pending_count + file->replies.count < REPLY_QUEUE_CAPACITY);
     file->pending[file->pending_count] = *request;
     file->pending_count++;
+    file->retry_at = (struct instant){0}; /* it does not wait for the backoff of others */
 }
 
 /* Gives up what has waited too long; keeps the rest in its order, writes before reads, and returns
@@ -96,13 +100,23 @@ static size_t file_sort(struct file_store *file)
     return writes;
 }
 
-static struct instant retry_instant(void)
+/* Waiters back off, so that hundreds of them leave the processor to the writer. Holders do not. */
+static struct instant retry_instant(const struct file_store *file)
 {
+    struct instant latest = INSTANT_NEVER;
+    unsigned doublings = file->retries / 2;
     uint8_t jitter = 0;
+    struct duration pause;
 
+    for (size_t i = 0; i < file->pending_count; i++) {
+        latest = instant_min(latest, file->pending[i].ask->give_up_at);
+        if (file->pending[i].ask->urgent) {
+            doublings = 0;
+        }
+    }
     (void)random_fill(&jitter, sizeof(jitter)); /* without it 0, which is slower, not wrong */
-    return instant_add(clock_now(),
-                       (struct duration){RETRY_MIN_NS + jitter * RETRY_JITTER_STEP_NS});
+    pause.ns = (RETRY_MIN_NS + jitter * RETRY_JITTER_STEP_NS) << doublings;
+    return instant_min(instant_add(clock_now(), pause), latest);
 }
 
 /* Carries out what waits, as far as other processes let it. */
@@ -116,13 +130,21 @@ static void file_progress(struct file_store *file)
         next = writes;
     }
     for (; next < file->pending_count; next++) {
-        if (next < writes || !file_read(file, &file->pending[next])) {
+        const struct store_request *pending = &file->pending[next];
+        bool answered = next < writes ? file_refuse(file, pending) : file_read(file, pending);
+
+        if (!answered) {
             file->pending[kept] = file->pending[next];
             kept++;
         }
     }
     file->pending_count = kept;
-    file->retry_at = kept > 0 ? retry_instant() : (struct instant){0};
+    if (kept > 0) {
+        file->retry_at = retry_instant(file);
+        file->retries += file->retries < 2 * RETRY_DOUBLINGS_MAX;
+    } else {
+        file->retries = 0;
+    }
 }
 
 static void file_wait(struct store *store, struct instant until)
@@ -152,12 +174,13 @@ static void file_wake(struct store *store)
 }
 
 /* If the row cannot be read, the next poll reports it. */
-static void file_watch(struct store *store, const struct lock_id *id)
+static void file_watch(struct store *store, uint64_t tag, const struct lock_id *id)
 {
     struct file_store *file = file_from(store);
     struct record record;
 
-    if (file_row_read(file->database, id, &record) == SQLITE_OK && !record_is_released(&record)) {
+    if (!file_life_watch_seat(file->life, tag) &&
+        file_row_read(file->database, id, &record) == SQLITE_OK && !record_is_released(&record)) {
         file_life_watch(file->life, id, &record, store->changed, store->changed_user);
         file_database_sync_folder(file->database);
     }
@@ -170,6 +193,7 @@ static void file_hand_over(struct store *store, uint64_t tag, const struct lock_
 
 static void file_forget(struct store *store, uint64_t tag, const struct lock_id *id)
 {
+    file_life_leave_seat(file_from(store)->life, tag);
     file_life_end(file_from(store)->life, tag, id);
 }
 

@@ -28,6 +28,7 @@ enum {
 
 static const char *const statement_texts[FILE_STATEMENTS] = {
     [FILE_BEGIN] = "BEGIN IMMEDIATE",
+    [FILE_BEGIN_READ] = "BEGIN",
     [FILE_COMMIT] = "COMMIT",
     [FILE_ROLLBACK] = "ROLLBACK",
     [FILE_READ] = "SELECT guid, fencing_token, lease_duration_ms, lock_acquired_time_unix_ms, owner"

@@ -19,6 +19,7 @@ enum file_statement {
     FILE_WRITE,
     FILE_READ_EXTRA,
     FILE_DELETE, /* from here on: call file_database_prepare first */
+    FILE_BEGIN_READ,
     FILE_WRITE_EXTRA,
     FILE_RECALL,
     FILE_FORGET,

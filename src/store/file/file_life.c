@@ -16,7 +16,7 @@
 #include <unistd.h>
 
 #include "base/process.h"
-#include "store/file/file_watch.h"
+#include "store/file/file_seats.h"
 
 enum {
     /* 256 KiB, of which a file system keeps only what was written. */
@@ -25,6 +25,8 @@ enum {
     CHOICE = 16,
     /* Random bytes: enough to distinguish versions, and not enough to release the lock. */
     MARK_SIZE = 16,
+    /* So many that two locks hardly ever share their seats, which would only slow their waiters. */
+    SEAT_ROWS = 1 << 27,
 };
 
 /* The contents of a slot; it is empty if life is 0. */
@@ -49,6 +51,7 @@ struct file_life {
     uint64_t inode;
     uint32_t pid_namespace;
     struct file_watches watches;
+    struct file_seats seats;
     uint64_t tasks[SLOTS]; /* whose slot it is in this process, plus 1; 0: none of ours */
 };
 
@@ -78,6 +81,7 @@ void file_life_close(struct file_life *life, bool forked)
         return;
     }
     if (!forked) {
+        file_seats_finish(&life->seats);
         file_watches_finish(&life->watches);
         if (life->fd >= 0) {
             (void)close(life->fd);
@@ -167,12 +171,15 @@ static uint32_t add_hash(uint32_t hash, struct bytes bytes)
     return hash;
 }
 
+static uint32_t hash_of(const struct lock_id *id)
+{
+    return add_hash(add_hash(0x811C9DC5, id->partition.value), id->sort.value);
+}
+
 /* The first slot that a lock may have: the same in all processes and versions. */
 static size_t first_slot(const struct lock_id *id)
 {
-    uint32_t hash = add_hash(0x811C9DC5, id->partition.value);
-
-    return add_hash(hash, id->sort.value) % (SLOTS - CHOICE + 1);
+    return hash_of(id) % (SLOTS - CHOICE + 1);
 }
 
 /* Where the file is shorter there are empty slots. */
@@ -392,5 +399,27 @@ void file_life_watch(struct file_life *life, const struct lock_id *id, const str
     if (index != SLOTS && life->tasks[index] == 0 && is_locked(life, index) &&
         open_for_watches(life)) {
         file_watches_add(&life->watches, slot_offset(index), changed, user);
+    }
+}
+
+/* Seats take no room: "Bytes past the end of the file may be locked" (fcntl(2)). */
+bool file_life_take_seat(struct file_life *life, uint64_t task, const struct lock_id *name,
+                         void (*changed)(void *user), void *user)
+{
+    off_t first = slot_offset(SLOTS) + (off_t)(hash_of(name) % SEAT_ROWS) * SEATS;
+
+    return life == NULL || !open_file(life, false) || !open_for_watches(life) ||
+           file_seats_take(&life->seats, task, life->watches.fd, first, changed, user);
+}
+
+bool file_life_watch_seat(struct file_life *life, uint64_t task)
+{
+    return life != NULL && file_seats_watch(&life->seats, task);
+}
+
+void file_life_leave_seat(struct file_life *life, uint64_t task)
+{
+    if (life != NULL) {
+        file_seats_leave(&life->seats, task);
     }
 }

@@ -60,4 +60,10 @@ int file_life_stopped(struct file_life *life, const struct lock_id *id,
 void file_life_watch(struct file_life *life, const struct lock_id *id, const struct record *record,
                      void (*changed)(void *user), void *user);
 
+/* The seats of the lock with this name, as in file_seats.h. Without the file, no seat is needed. */
+bool file_life_take_seat(struct file_life *life, uint64_t task, const struct lock_id *name,
+                         void (*changed)(void *user), void *user);
+bool file_life_watch_seat(struct file_life *life, uint64_t task);
+void file_life_leave_seat(struct file_life *life, uint64_t task);
+
 #endif

@@ -20,12 +20,18 @@ struct file_store {
     size_t pending_count;
     struct store_reply written[REPLY_QUEUE_CAPACITY]; /* by the transaction that is open */
     struct instant retry_at;                          /* nothing is tried before */
+    unsigned retries;                                 /* since nothing was pending */
     struct reply_queue replies;
 };
 
 /* Carries out writes in one transaction and replies to each. False if another process is in the
  * way, and then nothing has happened. */
 bool file_write(struct file_store *file, const struct store_request *pending, size_t count);
+
+/* Refuses an acquisition that cannot succeed, without waiting for the process that is writing.
+ * Otherwise the losers of a race would keep the winner from renewing and releasing. False if the
+ * request needs file_write. */
+bool file_refuse(struct file_store *file, const struct store_request *pending);
 
 /* Answers one read. False as for file_write. */
 bool file_read(struct file_store *file, const struct store_request *pending);

@@ -16,11 +16,9 @@ static bool is_release(enum request_kind kind)
     return kind == REQUEST_RELEASE || kind == REQUEST_RELEASE_CLOSED;
 }
 
-/* True for the writes after which the lock is ours. */
-static bool is_hold(enum request_kind kind)
+static bool is_acquisition(enum request_kind kind)
 {
-    return kind == REQUEST_ACQUIRE || kind == REQUEST_TAKE_OVER || kind == REQUEST_RENEW ||
-           kind == REQUEST_ACQUIRE_CLOSED;
+    return kind == REQUEST_ACQUIRE || kind == REQUEST_TAKE_OVER || kind == REQUEST_ACQUIRE_CLOSED;
 }
 
 void file_reply_error(struct file_store *file, const struct store_request *pending,
@@ -58,6 +56,23 @@ static int file_look(struct file_store *file, const struct store_request *pendin
     return rc;
 }
 
+/* The same outside of a write, with one transaction for both rows. Each transaction takes a kernel
+ * lock, which costs more the more processes have the file open. */
+static int file_look_only(struct file_store *file, const struct store_request *pending,
+                          struct record *ret_record, struct file_extra *ret_extra)
+{
+    int rc = file_database_prepare(file->database, FILE_BEGIN_READ);
+
+    if (rc == SQLITE_OK) {
+        rc = file_database_run(file->database, FILE_BEGIN_READ);
+    }
+    if (rc == SQLITE_OK) {
+        rc = file_look(file, pending, ret_record, ret_extra);
+    }
+    file_database_rollback(file->database);
+    return rc;
+}
+
 /* The file was removed, or another one has its name: its locks are lost, and others may have them
  * by now. */
 static void file_reply_gone(struct file_store *file, const struct store_request *pending)
@@ -76,6 +91,17 @@ static void file_reply_gone(struct file_store *file, const struct store_request 
                    .acquired_time_unix_ms = -1,
                    .defect = "the lock file was removed or replaced, or its log (-wal, -shm)"},
     };
+}
+
+/* As in every store, except that a guarded lock cannot be taken over. */
+static void apply(const struct store_request *pending, struct record *record,
+                  struct outcome *ret_outcome)
+{
+    if (pending->ask->kind == REQUEST_TAKE_OVER && record->guarded) {
+        *ret_outcome = (struct outcome){.kind = OUTCOME_REFUSED, .record = *record};
+    } else {
+        transition_apply(pending->ask, pending->owner, record, ret_outcome);
+    }
 }
 
 /* Reads what stands, and makes it what shall stand. */
@@ -104,11 +130,7 @@ static int file_write_one(struct file_store *file, const struct store_request *p
     if (before.kind == RECORD_ABSENT) {
         after.token = forgotten.last_token;
     }
-    if (kind == REQUEST_TAKE_OVER && before.guarded) {
-        reply->outcome = (struct outcome){.kind = OUTCOME_REFUSED, .record = before};
-    } else {
-        transition_apply(pending->ask, pending->owner, &after, &reply->outcome);
-    }
+    apply(pending, &after, &reply->outcome);
     if (reply->outcome.kind != OUTCOME_APPLIED) {
         store_reply_data(reply, &extra.data);
         return SQLITE_OK;
@@ -119,7 +141,7 @@ static int file_write_one(struct file_store *file, const struct store_request *p
     if (rc == SQLITE_OK && changed) {
         rc = file_extra_write(file->database, pending->id, &after, &extra);
     }
-    if (rc == SQLITE_OK && is_hold(kind)) {
+    if (rc == SQLITE_OK && (is_acquisition(kind) || kind == REQUEST_RENEW)) {
         file_life_hold(file->life, pending->tag, pending->id,
                        kind == REQUEST_RENEW ? &before : NULL, &after, pending->ask->unattended);
     }
@@ -133,6 +155,18 @@ static void file_let_go(struct file_store *file, const struct store_request *pen
         if (is_release(pending[i].ask->kind)) {
             file_life_let_go(file->life, pending[i].tag, pending[i].id);
         }
+    }
+}
+
+/* An acquisition needs a seat from its first refusal until it has the lock. */
+static void update_seat(struct file_store *file, const struct store_request *pending,
+                        struct outcome *outcome)
+{
+    if (outcome->kind == OUTCOME_APPLIED) {
+        file_life_leave_seat(file->life, pending->tag);
+    } else if (pending->name != NULL && !pending->ask->urgent) {
+        outcome->record.crowded = !file_life_take_seat(
+            file->life, pending->tag, pending->name, file->store.changed, file->store.changed_user);
     }
 }
 
@@ -171,6 +205,7 @@ bool file_write(struct file_store *file, const struct store_request *pending, si
             struct store_reply *reply = reply_queue_add(&file->replies, pending[i].tag);
 
             *reply = file->written[i];
+            update_seat(file, &pending[i], &reply->outcome);
             if (reply->outcome.kind == OUTCOME_FAILED) {
                 (void)snprintf(reply->message, sizeof(reply->message), TRANSITION_FAILED);
             }
@@ -203,6 +238,31 @@ bool file_write(struct file_store *file, const struct store_request *pending, si
     return true;
 }
 
+/* A writer does not block readers (https://www.sqlite.org/wal.html, "Overview"), and a read sees
+ * the file as it is at that instant (wal.c, sqlite3WalBeginReadTransaction). */
+bool file_refuse(struct file_store *file, const struct store_request *pending)
+{
+    struct store_reply *reply;
+    struct file_extra extra = {0};
+    struct record record;
+    struct outcome outcome;
+
+    if (!is_acquisition(pending->ask->kind) ||
+        file_database_check_place(file->database) != SQLITE_OK ||
+        file_look_only(file, pending, &record, &extra) != SQLITE_OK) {
+        return false;
+    }
+    apply(pending, &record, &outcome);
+    if (outcome.kind != OUTCOME_REFUSED) {
+        return false;
+    }
+    reply = reply_queue_add(&file->replies, pending->tag);
+    reply->outcome = outcome;
+    update_seat(file, pending, &reply->outcome);
+    store_reply_data(reply, &extra.data);
+    return true;
+}
+
 bool file_read(struct file_store *file, const struct store_request *pending)
 {
     bool is_list = pending->ask->kind == REQUEST_LIST;
@@ -214,7 +274,7 @@ bool file_read(struct file_store *file, const struct store_request *pending)
     if (rc == SQLITE_OK && is_list) {
         rc = file_page_read(file->database, pending->page);
     } else if (rc == SQLITE_OK) {
-        rc = file_look(file, pending, &record, &extra);
+        rc = file_look_only(file, pending, &record, &extra);
     }
     if (file_error_is_busy(rc)) {
         return false;
@@ -228,6 +288,7 @@ bool file_read(struct file_store *file, const struct store_request *pending)
         reply->outcome.kind = OUTCOME_FOUND;
     } else {
         transition_apply(pending->ask, pending->owner, &record, &reply->outcome);
+        update_seat(file, pending, &reply->outcome);
         store_reply_data(reply, &extra.data);
     }
     return true;

@@ -1,4 +1,4 @@
-/* file_watch.c - threads that wait until the slots of holders are given up.
+/* file_watch.c - threads that wait until a holder's slot or a waiter's seat is given up.
  *
  * As flock(1) does, a thread sleeps in the request for the kernel's lock, which wakes it at once.
  * Of many waiters only one does so. The others queue behind it, for a lock on the next byte: if all
@@ -6,7 +6,6 @@
  * after the other, until the next holder has the slot and the rest sleep on. */
 #include "store/file/file_watch.h"
 
-#include <fcntl.h>
 #include <unistd.h>
 
 #include "base/thread.h"
@@ -19,33 +18,48 @@ void file_watches_init(struct file_watches *watches)
 static void *wait_for_lock(void *argument)
 {
     struct file_watch *watch = argument;
-    int before;
-    struct flock lock = {
-        .l_type = F_RDLCK, .l_whence = SEEK_SET, .l_start = watch->offset, .l_len = 1};
-    struct flock turn = {
-        .l_type = F_WRLCK, .l_whence = SEEK_SET, .l_start = watch->offset + 1, .l_len = 1};
 
     /* Only some C libraries have a cancellation point in this call of fcntl: pthreads(7). Nothing
      * else is done here that must not be interrupted. */
     /* NOLINTNEXTLINE(cert-pos47-c,concurrency-thread-canceltype-asynchronous) */
-    (void)pthread_setcanceltype(PTHREAD_CANCEL_ASYNCHRONOUS, &before);
-    if (fcntl(watch->fd, F_OFD_SETLKW, &turn) == 0) {
-        (void)fcntl(watch->fd, F_OFD_SETLKW, &lock);
+    (void)pthread_setcanceltype(PTHREAD_CANCEL_ASYNCHRONOUS, NULL);
+    if (fcntl(watch->fd, F_OFD_SETLKW, &watch->range) == 0 && !watch->keeps) {
+        watch->range.l_type = F_RDLCK;
+        watch->range.l_start = watch->offset;
+        (void)fcntl(watch->fd, F_OFD_SETLKW, &watch->range);
     }
     /* Disabling is not enough: if its signal is on the way, glibc 2.36 cancels a thread whose type
      * is still asynchronous (sigcancel_handler in nptl/pthread_cancel.c). */
-    (void)pthread_setcanceltype(before, NULL);
+    (void)pthread_setcanceltype(PTHREAD_CANCEL_DEFERRED, NULL);
     (void)pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, NULL);
-    lock.l_type = F_UNLCK;
-    lock.l_len = 2; /* the turn, too */
-    (void)fcntl(watch->fd, F_OFD_SETLK, &lock);
+    if (!watch->keeps) {
+        watch->range.l_type = F_UNLCK;
+        watch->range.l_len = 2; /* the turn, too */
+        (void)fcntl(watch->fd, F_OFD_SETLK, &watch->range);
+    }
     atomic_store(&watch->ended, true);
     watch->changed(watch->user);
     return NULL;
 }
 
-static void join(struct file_watch *watch)
+void file_watch_start(struct file_watch *watch)
 {
+    watch->range = (struct flock){.l_type = F_WRLCK,
+                                  .l_whence = SEEK_SET,
+                                  .l_start = watch->keeps ? watch->offset : watch->offset + 1,
+                                  .l_len = 1};
+    atomic_store(&watch->ended, false);
+    watch->started = thread_start(&watch->thread, wait_for_lock, watch) == 0;
+}
+
+void file_watch_stop(struct file_watch *watch)
+{
+    if (!watch->started) {
+        return;
+    }
+    if (!atomic_load(&watch->ended)) {
+        (void)pthread_cancel(watch->thread);
+    }
     (void)pthread_join(watch->thread, NULL);
     watch->started = false;
 }
@@ -53,10 +67,7 @@ static void join(struct file_watch *watch)
 void file_watches_finish(struct file_watches *watches)
 {
     for (size_t i = 0; i < WATCHES_MAX; i++) {
-        if (watches->all[i].started) {
-            (void)pthread_cancel(watches->all[i].thread);
-            join(&watches->all[i]);
-        }
+        file_watch_stop(&watches->all[i]);
     }
     if (watches->fd >= 0) {
         /* A cancelled thread may have had the turn. Closing would leave it to a forked child: such
@@ -76,8 +87,8 @@ void file_watches_add(struct file_watches *watches, off_t offset, void (*changed
     for (size_t i = 0; i < WATCHES_MAX; i++) {
         struct file_watch *watch = &watches->all[i];
 
-        if (watch->started && atomic_load(&watch->ended)) {
-            join(watch);
+        if (atomic_load(&watch->ended)) {
+            file_watch_stop(watch);
         }
         if (!watch->started) {
             free_one = watch;
@@ -90,7 +101,6 @@ void file_watches_add(struct file_watches *watches, off_t offset, void (*changed
         free_one->offset = offset;
         free_one->changed = changed;
         free_one->user = user;
-        atomic_store(&free_one->ended, false);
-        free_one->started = thread_start(&free_one->thread, wait_for_lock, free_one) == 0;
+        file_watch_start(free_one);
     }
 }

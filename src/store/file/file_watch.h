@@ -1,7 +1,8 @@
-/* file_watch.h - threads that wait until the slots of holders are given up. */
+/* file_watch.h - threads that wait until a holder's slot or a waiter's seat is given up. */
 #ifndef STORE_FILE_WATCH_H
 #define STORE_FILE_WATCH_H
 
+#include <fcntl.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdbool.h>
@@ -16,9 +17,19 @@ struct file_watch {
     atomic_bool ended; /* the thread is done */
     int fd;
     off_t offset;
+    bool keeps; /* it wants a write lock on that byte for itself: a seat */
+    /* The thread's. On its stack, AddressSanitizer's marks around it would outlast a cancellation.
+     */
+    struct flock range;
     void (*changed)(void *user);
     void *user;
 };
+
+/* Starts the thread, which waits for the byte and calls changed. started says if that worked. */
+void file_watch_start(struct file_watch *watch);
+
+/* Ends the thread, if one was started. The locks that it has got stay. */
+void file_watch_stop(struct file_watch *watch);
 
 struct file_watches {
     int fd; /* a separate open file description, since locks of the same one do not exclude each

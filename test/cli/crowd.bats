@@ -1,0 +1,84 @@
+#!/usr/bin/env bats
+# crowd.bats - many processes that wait for one lock in a file.
+# shellcheck disable=SC2016 # for the inner shells
+
+load helpers
+
+setup() {
+    use_file
+    lock_name
+    cd "$BATS_TEST_TMPDIR" || exit
+    waiters=()
+}
+
+teardown() {
+    local waiter
+    for waiter in "${waiters[@]}"; do
+        kill -KILL "$waiter" 2>/dev/null || true
+    done
+    end_holder
+}
+
+# start_waiters COUNT OPTION…: returns once each has been refused.
+start_waiters() {
+    local i log
+    for ((i = 0; i < $1; i++)); do
+        log=log${#waiters[@]}
+        "$DDBLOCK" run "${PLACE[@]}" --verbose "${@:2}" "$LOCK" -- \
+            sh -c 'echo $DDBLOCK_FENCING_TOKEN >>tokens' 2>"$log" 3>&- &
+        waiters+=("$!")
+        wait_until grep -sq "waiting for" "$log"
+    done
+}
+
+# expect_ends STATUS FIRST: the waiters from that one on end like this.
+expect_ends() {
+    local waiter
+    for waiter in "${waiters[@]:$2}"; do
+        wait_until is_dead "$waiter"
+        expect_end "$1" "$waiter"
+    done
+    waiters=("${waiters[@]:0:$2}")
+}
+
+@test "each of a crowd gets the lock once" {
+    start_holder
+    start_waiters 40
+    kill -TERM "$holder_pid"
+    expect_ends 0 0
+    [ "$(cat tokens)" = "$(seq 2 41)" ]
+}
+
+@test "a waiter is woken without a poll when those ahead are killed" {
+    start_holder
+    start_waiters 8
+    start_waiters 1 --poll 1h
+    kill -KILL "${waiters[@]:0:8}"
+    kill -TERM "$holder_pid"
+    expect_ends 0 8
+}
+
+@test "a waiter gets the lock although all those ahead are stopped" {
+    start_holder
+    start_waiters 9
+    kill -STOP "${waiters[@]:0:8}"
+    kill -TERM "$holder_pid"
+    expect_ends 0 8
+    kill -CONT "${waiters[@]}"
+    expect_ends 0 0
+}
+
+@test "a run that does not wait tries every slot, in a crowd too" {
+    start_holder
+    start_waiters 8
+    for _ in {1..12}; do # it begins at a random slot
+        run -0 ddblock run --no-wait --limit 2 "$LOCK" -- true
+    done
+}
+
+@test "a wait in a crowd ends at its time limit, and names the holder" {
+    start_holder --owner alice
+    start_waiters 8
+    run -75 ddblock run --wait 1s "$LOCK" -- true
+    [[ $output == *"held by alice (token 1, lease 10000 ms)" ]]
+}
