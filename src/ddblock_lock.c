@@ -169,6 +169,12 @@ ddblock_status ddblock_lock_holder(ddblock_lock *lock, ddblock_info *ret_info)
     return lock_holder(lock, ret_info);
 }
 
+int64_t ddblock_lock_holder_age_ms(ddblock_lock *lock)
+{
+    assert(lock != NULL);
+    return engine_is_forked(lock->engine) ? -1 : lock_holder_age_ms(lock);
+}
+
 int64_t ddblock_lock_take_over_ms(ddblock_lock *lock)
 {
     assert(lock != NULL);

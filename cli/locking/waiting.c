@@ -109,6 +109,7 @@ char *waiting_dead_text(char *target, size_t size, ddblock_lock *lock, const cha
     char left[DURATION_TEXT_SIZE];
     char when[DURATION_TEXT_SIZE + 4] = "now";
     int64_t take_over_ms = ddblock_lock_take_over_ms(lock);
+    int64_t unseen_ms = ddblock_lock_holder_age_ms(lock);
     int64_t age_ms;
 
     target[0] = '\0';
@@ -122,17 +123,17 @@ char *waiting_dead_text(char *target, size_t size, ddblock_lock *lock, const cha
     age_ms = clock_wall_ms() - holder.acquired_time_unix_ms;
     if (holder.acquired_time_unix_ms == 0) { /* its clock was not set */
         (void)snprintf(target, size, "probably dead: %s %s", then, when);
-    } else if (age_ms > holder.lease_duration_ms) {
+    } else if (age_ms - unseen_ms > holder.lease_duration_ms) {
         (void)snprintf(target, size, "last renewed %s ago, probably dead: %s %s",
                        duration_text(age, age_ms), then, when);
     }
     return target;
 }
 
-const char *guard_text(const ddblock_info *holder)
+const char *guard_text(const ddblock_info *holder, int64_t unseen_ms)
 {
-    return holder->guarded != 0 &&
-                   clock_wall_ms() - holder->acquired_time_unix_ms > holder->lease_duration_ms
+    return holder->guarded != 0 && clock_wall_ms() - unseen_ms - holder->acquired_time_unix_ms >
+                                       holder->lease_duration_ms
                ? "it no longer renews the lock, but a process that it started is still running"
                : "";
 }
@@ -143,8 +144,11 @@ static char *describe(const struct waiting *waiting, ddblock_lock *lock, char *l
     char holder[HOLDER_TEXT_SIZE];
     char dead[DEAD_TEXT_SIZE];
     char duration[DURATION_TEXT_SIZE];
+    int64_t unseen_ms = ddblock_lock_holder_age_ms(lock);
+    int64_t held_ms = boot_clock_ms() - unseen_ms - waiting->holder_since_ms;
     ddblock_info latest = {0};
-    const char *guard = ddblock_lock_holder(lock, &latest) == DDBLOCK_OK ? guard_text(&latest) : "";
+    const char *guard =
+        ddblock_lock_holder(lock, &latest) == DDBLOCK_OK ? guard_text(&latest, unseen_ms) : "";
 
     if (waiting->holder_seen &&
         waiting_dead_text(dead, sizeof(dead), lock, "taking over")[0] != '\0') {
@@ -155,7 +159,7 @@ static char *describe(const struct waiting *waiting, ddblock_lock *lock, char *l
         (void)snprintf(line, size, "waiting for %s%s: held by %s for at least %s%s%s",
                        waiting->location->shown, waiting->limit,
                        holder_text(holder, sizeof(holder), &waiting->holder),
-                       duration_text(duration, boot_clock_ms() - waiting->holder_since_ms),
+                       duration_text(duration, held_ms > 0 ? held_ms : 0),
                        guard[0] != '\0' ? "; " : "", guard);
     } else {
         (void)snprintf(line, size, "waiting for %s: no answer for %s", waiting->location->shown,

@@ -59,8 +59,8 @@ enum { HOLDER_TEXT_SIZE = ESCAPED_SIZE + 64 };
 char *holder_text(char *target, size_t size, const ddblock_info *holder);
 
 /* Why a lock in a file is not taken over although its holder no longer renews it, as a sentence; ""
- * if it does. */
-const char *guard_text(const ddblock_info *holder);
+ * if it does. holder was read unseen_ms ago. */
+const char *guard_text(const ddblock_info *holder, int64_t unseen_ms);
 
 /* Cuts the text so that it takes fewer than columns columns of a terminal. A character that
  * is not ASCII counts for two, the most that one takes. Returns text. */

@@ -47,8 +47,8 @@ static void print_holder(FILE *stream, const ddblock_info *info)
     if (info->stopped_pid != 0) {
         (void)fprintf(stream, "holder        process %d" STOPPED_TEXT "\n", info->stopped_pid,
                       info->stopped_pid);
-    } else if (guard_text(info)[0] != '\0') {
-        (void)fprintf(stream, "holder        %s\n", guard_text(info));
+    } else if (guard_text(info, 0)[0] != '\0') {
+        (void)fprintf(stream, "holder        %s\n", guard_text(info, 0));
     }
 }
 

@@ -836,6 +836,9 @@ DDBLOCK_API void ddblock_list_close(ddblock_list *list);
  * Returns DDBLOCK_OK; DDBLOCK_PENDING if no holder was seen; DDBLOCK_FORKED. */
 DDBLOCK_API ddblock_status ddblock_lock_holder(ddblock_lock *lock, ddblock_info *ret_info);
 
+/* How long ago that holder was last seen; -1 if none was. It may have renewed or released since. */
+DDBLOCK_API int64_t ddblock_lock_holder_age_ms(ddblock_lock *lock);
+
 /* Dead holders
  *
  * A holder that dies leaves its lock held. Others may take a fail-open lock over once its item has

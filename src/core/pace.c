@@ -75,12 +75,12 @@ struct duration pace_poll(struct duration poll, struct duration held)
 }
 
 /* A waiter in a crowd is woken for its turn. It still polls, since those ahead may be stopped:
- * often enough that a living holder does not look dead, and again before its time is over. */
-struct duration pace_poll_in_crowd(struct duration poll, const struct record *holder,
-                                   struct duration left)
+ * after as long as it has waited, but at least three times in the holder's lease. */
+struct duration pace_poll_in_crowd(struct duration poll, struct duration waited, int64_t lease_ms)
 {
-    struct duration most = duration_min(duration_scale(left, 1, 2), duration_from_ms(POLL_MS_MAX));
-    struct duration period = duration_min(duration_from_ms(holder->lease_ms / 3), most);
+    struct duration most =
+        duration_from_ms(lease_ms / 3 < POLL_MS_MAX ? lease_ms / 3 : POLL_MS_MAX);
+    struct duration period = duration_min(waited, most);
 
     return period.ns > poll.ns ? period : poll;
 }

@@ -12,6 +12,12 @@ bool record_is_sighted(const struct record *record, const struct sighting *sight
            foreign_guid_equal(&record->guid, &sighting->guid);
 }
 
+bool record_is_held(const struct record *record)
+{
+    return record->kind == RECORD_FAIL_CLOSED ||
+           (record->kind == RECORD_FAIL_OPEN && !record_is_released(record));
+}
+
 void sighting_join(struct sighting *known, const struct sighting *other)
 {
     bool same = other->token == known->token && foreign_guid_equal(&other->guid, &known->guid);

@@ -64,6 +64,9 @@ struct sighting {
 /* True for a fail-open item that anyone may acquire at once. */
 bool record_is_released(const struct record *record);
 
+/* True for a lock of either kind that has a holder, alive or not. */
+bool record_is_held(const struct record *record);
+
 /* Takes in what another acquisition saw. They may run at the same time, and one that ends later may
  * have seen less: of two versions the one that was first seen later counts, of the same version the
  * earlier look. */

@@ -54,6 +54,18 @@ static struct instant release_reply_until(const struct step *step)
     return step->machine->failures > 0 ? until : instant_min(until, soon);
 }
 
+/* Attempts by count at a fail-closed lock keep to their period. */
+static uint8_t waiter_limit(const struct step *step)
+{
+    const struct machine *machine = step->machine;
+
+    if (machine->state >= STATE_HELD || !instant_before(step->event->now, machine->limit) ||
+        (machine->config.kind == DDBLOCK_FAIL_CLOSED && !machine->patience.by_time)) {
+        return 0;
+    }
+    return machine->patience.slots > 1 ? machine->patience.slots : 1;
+}
+
 static struct request *send(const struct step *step, enum request_kind kind, enum machine_state to)
 {
     struct request *request = &step->effects->request;
@@ -67,6 +79,7 @@ static struct request *send(const struct step *step, enum request_kind kind, enu
     request->give_up_at = part_of_lease_until(step, 2);
     request->unattended = step->machine->config.heartbeat.ns == 0;
     request->urgent = to >= STATE_HELD;
+    request->waiter_limit = waiter_limit(step);
     return request;
 }
 

@@ -177,8 +177,11 @@ static struct duration look_period(const struct step *step)
     period = duration_min(waited.ns < first.ns ? first : waited, period);
     period = pace_at_least_1_ms(duration_scale(period, 1, slots));
     if (is_in_crowd(step)) {
-        return pace_poll_in_crowd(period, &step->machine->seen,
-                                  duration_scale(time_left(step), 1, slots));
+        struct duration rest =
+            duration_min(pace_poll_in_crowd(config->poll, waited, step->machine->seen.lease_ms),
+                         duration_scale(time_left(step), 1, 2 * slots));
+
+        return rest.ns > period.ns ? rest : period;
     }
     return period;
 }

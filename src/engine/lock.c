@@ -428,6 +428,18 @@ ddblock_status lock_holder(struct ddblock_lock *lock, ddblock_info *ret_info)
     return status;
 }
 
+int64_t lock_holder_age_ms(struct ddblock_lock *lock)
+{
+    int64_t age_ms = -1;
+
+    (void)pthread_mutex_lock(&lock->engine->mutex);
+    if (lock->holder != NULL) {
+        age_ms = duration_to_ms(instant_until(lock->holder->read_at, clock_now()));
+    }
+    (void)pthread_mutex_unlock(&lock->engine->mutex);
+    return age_ms;
+}
+
 int64_t lock_take_over_ms(struct ddblock_lock *lock)
 {
     struct instant at;

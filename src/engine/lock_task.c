@@ -122,8 +122,7 @@ static void keep_failure(struct ddblock_lock *lock, const struct store_reply *re
 static bool keep_holder(struct ddblock_lock *lock, const struct store_reply *reply)
 {
     const struct record *seen = &lock->machine.seen;
-    bool held = seen->kind == RECORD_FAIL_CLOSED || seen->kind == RECORD_STRANGER ||
-                (seen->kind == RECORD_FAIL_OPEN && !record_is_released(seen));
+    bool held = record_is_held(seen) || seen->kind == RECORD_STRANGER;
     bool done = lock->machine.result == DDBLOCK_DONE;
 
     if ((!held && !done) || guid_set_find(&lock->machine.mine, &seen->guid) != NULL) {
@@ -131,6 +130,9 @@ static bool keep_holder(struct ddblock_lock *lock, const struct store_reply *rep
     }
     if (lock->holder != NULL && !done && lock->holder->record.token == seen->token &&
         foreign_guid_equal(&lock->holder->record.guid, &seen->guid)) {
+        if (reply != NULL && foreign_guid_equal(&reply->outcome.record.guid, &seen->guid)) {
+            lock->holder->read_at = clock_now();
+        }
         return false;
     }
     if (lock->holder == NULL) {
@@ -140,19 +142,18 @@ static bool keep_holder(struct ddblock_lock *lock, const struct store_reply *rep
         return false;
     }
     lock->holder->record = *seen;
+    lock->holder->read_at = clock_now();
     lock->holder->data = reply != NULL ? reply->data : (struct item_data){0};
     return true;
 }
 
 /* Of the holders of several slots one is told of, so that they do not alternate; but always the one
- * who is taken over, and in a crowd the one seen last, since a round takes longer than a lease.
- * With the mutex held. */
+ * who is taken over. With the mutex held. */
 static bool is_to_be_told(struct ddblock_lock *lock, const struct effects *effects)
 {
     uint8_t slot = lock->machine.seen_slot;
 
-    if (lock->slots == NULL || lock->holder == NULL || lock->machine.seen.crowded ||
-        effects->request.kind == REQUEST_TAKE_OVER) {
+    if (lock->slots == NULL || lock->holder == NULL || effects->request.kind == REQUEST_TAKE_OVER) {
         lock->holder_slot = slot;
     }
     return lock->holder_slot == slot;

@@ -15,6 +15,7 @@
 struct seen {
     struct record record;
     struct item_data data;
+    struct instant read_at; /* when it was last seen */
 };
 
 /* Things that few locks have at a time, such as texts and records for the application, are in

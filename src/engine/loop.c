@@ -227,7 +227,8 @@ static bool step(struct loop *loop, struct task *task, enum event_kind kind,
     task->release_paused = effects.release_paused;
     task->watching = effects.watching;
     if (task->watching) {
-        store_watch(loop->store, tag_of(task), task->id);
+        store_watch(loop->store, tag_of(task), task->id,
+                    reply != NULL ? &reply->outcome.record : NULL);
     }
     if (task->line != NULL && task->operations->is_out_of_the_way(task)) {
         next = lines_leave(&loop->lines, task);

@@ -21,9 +21,8 @@
 struct store_request {
     uint64_t tag; /* comes back with the reply, until which the others stay alive: */
     const struct lock_id *id;
-    const struct lock_id
-        *name;         /* the same for all slots of a lock with a limit; NULL: of an errand */
-    const char *owner; /* what ACQUIRE*, TAKE_OVER write */
+    const struct lock_id *name;   /* id of slot 1; needed with ask->waiter_limit */
+    const char *owner;            /* what ACQUIRE*, TAKE_OVER write */
     const struct item_data *data; /* what requests with ask->data write */
     struct page *page;            /* of a LIST; the store's until the reply */
     const struct request *ask;
@@ -65,9 +64,10 @@ struct store_operations {
     void (*recall)(struct store *store, uint64_t tag);
 
     /* Calls store.changed when the lock's holder releases it or dies, if the store can notice
-     * that: maybe never, and maybe without reason. If the last reply for this tag was crowded, it
-     * does so when the crowd has made room. */
-    void (*watch)(struct store *store, uint64_t tag, const struct lock_id *id);
+     * that: maybe never, and maybe without reason. seen is the record of the reply that was just
+     * taken; NULL: there is none. For a waiter in a crowd, the call comes when it is its turn. */
+    void (*watch)(struct store *store, uint64_t tag, const struct lock_id *id,
+                  const struct record *seen);
 
     /* The lock that the requests with this tag got is held on by another process, or by none yet.
      */
@@ -138,10 +138,11 @@ static inline void store_recall(struct store *store, uint64_t tag)
     }
 }
 
-static inline void store_watch(struct store *store, uint64_t tag, const struct lock_id *id)
+static inline void store_watch(struct store *store, uint64_t tag, const struct lock_id *id,
+                               const struct record *seen)
 {
     if (store->operations->watch != NULL) {
-        store->operations->watch(store, tag, id);
+        store->operations->watch(store, tag, id, seen);
     }
 }
 

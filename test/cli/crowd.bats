@@ -41,6 +41,11 @@ expect_ends() {
     waiters=("${waiters[@]:0:$2}")
 }
 
+# has_seats COUNT: so many bytes are locked beyond the holders' slots.
+has_seats() {
+    [ "$(awk -v inode=":$(stat -c %i "${PLACE[1]}-life")\$" '$6 ~ inode && $7 >= 262144' /proc/locks | wc -l)" -eq "$1" ]
+}
+
 @test "each of a crowd gets the lock once" {
     start_holder
     start_waiters 40
@@ -68,12 +73,31 @@ expect_ends() {
     expect_ends 0 0
 }
 
-@test "a run that does not wait tries every slot, in a crowd too" {
+@test "a queue of short jobs needs no poll" {
+    start_holder --fail-closed
+    start_waiters 30 --fail-closed --acquire-period 1h
+    kill -TERM "$holder_pid"
+    expect_ends 0 0
+}
+
+@test "waiters that keep to their period take no seats" {
+    start_holder --fail-closed
+    start_waiters 8 --fail-closed --acquire-period 1h --retries 1
+    start_waiters 1 --fail-closed --acquire-period 1h
+    kill -TERM "$holder_pid"
+    expect_ends 0 8
+}
+
+@test "eight waiters have seats" {
     start_holder
-    start_waiters 8
-    for _ in {1..12}; do # it begins at a random slot
-        run -0 ddblock run --no-wait --limit 2 "$LOCK" -- true
-    done
+    start_waiters 12
+    wait_until has_seats 8
+}
+
+@test "a waiter does not judge the holder by an old look" {
+    start_holder --lease 2s
+    run -75 ddblock run --poll 1h --wait 5s "$LOCK" -- true
+    [[ ${lines[0]} == *"for at least "*" ms" ]]
 }
 
 @test "a wait in a crowd ends at its time limit, and names the holder" {

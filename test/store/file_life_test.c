@@ -303,14 +303,38 @@ TEST_WITH(a_command_keeps_the_lock_of_its_dead_holder, folder_set_up, folder_tea
     store->changed_user = &changed;
     assert_false(look(store).abandoned);
     assert_int_equal(take_over(store).kind, OUTCOME_REFUSED); /* though its lease may be over */
-    store_watch(store, 1, &id);
-    store_watch(store, 1, &id);
+    store_watch(store, 1, &id, NULL);
+    store_watch(store, 1, &id, NULL);
     assert_int_not_equal(sem_trywait(&changed), 0);
 
     assert_int_equal(kill(command, SIGKILL), 0);
     assert_int_equal(sem_wait(&changed), 0);
     assert_true(look(store).abandoned);
     assert_int_equal(take_over(store).kind, OUTCOME_APPLIED);
+    store_destroy(store, false);
+}
+
+TEST_WITH(a_release_between_the_reply_and_the_watch_is_reported, folder_set_up, folder_tear_down)
+{
+    struct store *holder = open_store(*state, DDBLOCK_LIFE_PROCESS);
+    struct store *store = open_store(*state, DDBLOCK_LIFE_PROCESS);
+    struct guid guid = acquire(holder, REQUEST_ACQUIRE);
+    struct record seen = look(store);
+    sem_t changed;
+
+    assert_int_equal(sem_init(&changed, 0, 0), 0);
+    store->changed = post;
+    store->changed_user = &changed;
+    store_hand_over(holder, 1, &id); /* no slot, but nothing has changed */
+    store_watch(store, 1, &id, &seen);
+    assert_int_not_equal(sem_trywait(&changed), 0);
+    release(holder, guid);
+    store_watch(store, 1, &id, &seen);
+    assert_int_equal(sem_trywait(&changed), 0);
+    seen = look(store);
+    store_watch(store, 1, &id, &seen);
+    assert_int_not_equal(sem_trywait(&changed), 0);
+    store_destroy(holder, false);
     store_destroy(store, false);
 }
 
@@ -324,11 +348,11 @@ TEST_WITH(a_release_is_told, folder_set_up, folder_tear_down)
     assert_int_equal(sem_init(&changed, 0, 0), 0);
     store->changed = post;
     store->changed_user = &changed;
-    store_watch(store, 1, &id);
+    store_watch(store, 1, &id, NULL);
     release(holder, guid);
     assert_int_equal(sem_wait(&changed), 0);
     (void)acquire(store, REQUEST_ACQUIRE);
-    store_watch(holder, 1, &id); /* given up with the store */
+    store_watch(holder, 1, &id, NULL); /* given up with the store */
     store_destroy(holder, false);
     store_destroy(store, false);
 }

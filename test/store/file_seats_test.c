@@ -15,6 +15,7 @@ static const struct lock_id other = {.partition = {DDBLOCK_KEY_STRING, {(const u
 
 static struct store *stores[STORES];
 static sem_t changed[STORES];
+static uint8_t limit;
 
 static void post(void *user)
 {
@@ -24,7 +25,8 @@ static void post(void *user)
 static struct outcome ask(size_t who, enum request_kind kind, const struct lock_id *slot,
                           const struct lock_id *name)
 {
-    struct request ask = {.kind = kind, .lease_ms = 600000, .give_up_at = INSTANT_NEVER};
+    struct request ask = {
+        .kind = kind, .lease_ms = 600000, .waiter_limit = limit, .give_up_at = INSTANT_NEVER};
     const struct store_request request = {
         .tag = TAG, .id = slot, .name = name, .owner = "o", .ask = &ask};
     const struct store_reply *reply;
@@ -48,6 +50,7 @@ static int set_up(void **state)
     ddblock_file_options options;
 
     assert_int_equal(folder_set_up(state), 0);
+    limit = 1;
     ddblock_file_options_init(&options);
     options.path = ((struct folder *)*state)->file;
     for (size_t i = 0; i < STORES; i++) {
@@ -84,7 +87,7 @@ TEST_WITH(a_waiter_is_woken_for_its_seat_and_then_watches_the_holder, set_up, te
     assert_false(is_crowded(1));
     all_ahead_give_up();
     assert_false(is_crowded(LAST));
-    store_watch(stores[LAST], TAG, &id);
+    store_watch(stores[LAST], TAG, &id, NULL);
     assert_int_not_equal(sem_trywait(&changed[LAST]), 0);
     store_forget(stores[HOLDER], TAG, &id);
     assert_int_equal(sem_wait(&changed[LAST]), 0);
@@ -93,7 +96,7 @@ TEST_WITH(a_waiter_is_woken_for_its_seat_and_then_watches_the_holder, set_up, te
 TEST_WITH(a_seat_that_came_after_the_last_reply_is_reported_again, set_up, tear_down)
 {
     all_ahead_give_up();
-    store_watch(stores[LAST], TAG, &id);
+    store_watch(stores[LAST], TAG, &id, NULL);
     assert_int_equal(sem_trywait(&changed[LAST]), 0);
 }
 
@@ -126,4 +129,11 @@ TEST_WITH(seats_belong_to_a_name_with_all_its_slots, set_up, tear_down)
     assert_true(ask(LAST, REQUEST_READ, &other, &id).record.crowded);
     store_forget(stores[LAST], TAG, &id);
     assert_false(ask(LAST, REQUEST_READ, &other, &other).record.crowded);
+}
+
+TEST_WITH(waiters_with_another_limit_have_their_own_seats, set_up, tear_down)
+{
+    store_forget(stores[LAST], TAG, &id);
+    limit = 2;
+    assert_false(is_crowded(LAST));
 }

@@ -165,7 +165,8 @@ TEST(a_waiter_in_a_crowd_looks_three_times_in_a_lease_and_before_it_gives_up)
     struct world w = world_crowded(true);
 
     world_acquire(&w, A, PATIENCE_MS(30000));
-    assert_int_equal(requests_until(&w, 9500), 9);
+    assert_int_equal(requests_until(&w, 2000), 5); /* at 100, 200, 400, 800 and 1600 ms */
+    assert_int_equal(requests_until(&w, 12000), 10);
     (void)requests_until(&w, 29200);
     assert_in_range(requests_until(&w, 29999), 3, 5);
 }
@@ -178,7 +179,7 @@ TEST(a_waiter_in_a_crowd_looks_at_one_slot_at_a_time)
     patience.slots = 16;
     world_acquire(&w, A, patience);
     world_run(&w, 9500);
-    assert_int_equal(w.requests, 10);
+    assert_int_equal(w.requests, 13);
 }
 
 TEST(a_poll_period_that_was_set_applies_in_a_crowd_too)

@@ -173,17 +173,33 @@ static void file_wake(struct store *store)
     waker_wake(&file_from(store)->waker);
 }
 
-/* If the row cannot be read, the next poll reports it. */
-static void file_watch(struct store *store, uint64_t tag, const struct lock_id *id)
+/* The holder, if there is one and the row can be read. Otherwise the next poll reports why not. */
+static bool read_holder(struct file_store *file, const struct lock_id *id,
+                        struct record *ret_record)
+{
+    return file_row_read(file->database, id, ret_record) == SQLITE_OK && record_is_held(ret_record);
+}
+
+static void file_watch(struct store *store, uint64_t tag, const struct lock_id *id,
+                       const struct record *seen)
 {
     struct file_store *file = file_from(store);
-    struct record record;
+    struct record holder;
+    struct record now;
 
-    if (!file_life_watch_seat(file->life, tag) &&
-        file_row_read(file->database, id, &record) == SQLITE_OK && !record_is_released(&record)) {
-        file_life_watch(file->life, id, &record, store->changed, store->changed_user);
-        file_database_sync_folder(file->database);
+    if (file_life_watch_seat(file->life, tag)) {
+        return;
     }
+    if (seen != NULL && record_is_held(seen)) {
+        holder = *seen;
+    } else if (!read_holder(file, id, &holder)) {
+        return;
+    }
+    if (!file_life_watch(file->life, id, &holder, store->changed, store->changed_user) &&
+        (!read_holder(file, id, &now) || !foreign_guid_equal(&now.guid, &holder.guid))) {
+        store->changed(store->changed_user); /* it let go before the watch began */
+    }
+    file_database_sync_folder(file->database);
 }
 
 static void file_hand_over(struct store *store, uint64_t tag, const struct lock_id *id)

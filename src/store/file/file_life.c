@@ -386,27 +386,30 @@ static bool open_for_watches(struct file_life *life)
     return false;
 }
 
-void file_life_watch(struct file_life *life, const struct lock_id *id, const struct record *record,
+bool file_life_watch(struct file_life *life, const struct lock_id *id, const struct record *record,
                      void (*changed)(void *user), void *user)
 {
     struct slot slot = {0};
     size_t index;
 
     if (life == NULL || !open_file(life, false)) {
-        return;
+        return false;
     }
     index = find_slot(life, id, record, &slot);
     if (index != SLOTS && life->tasks[index] == 0 && is_locked(life, index) &&
         open_for_watches(life)) {
         file_watches_add(&life->watches, slot_offset(index), changed, user);
+        return true;
     }
+    return false;
 }
 
 /* Seats take no room: "Bytes past the end of the file may be locked" (fcntl(2)). */
 bool file_life_take_seat(struct file_life *life, uint64_t task, const struct lock_id *name,
-                         void (*changed)(void *user), void *user)
+                         uint8_t limit, void (*changed)(void *user), void *user)
 {
-    off_t first = slot_offset(SLOTS) + (off_t)(hash_of(name) % SEAT_ROWS) * SEATS;
+    uint32_t hash = add_hash(hash_of(name), bytes_from(&limit, 1));
+    off_t first = slot_offset(SLOTS) + (off_t)(hash % SEAT_ROWS) * SEATS;
 
     return life == NULL || !open_file(life, false) || !open_for_watches(life) ||
            file_seats_take(&life->seats, task, life->watches.fd, first, changed, user);

@@ -55,14 +55,15 @@ int file_life_stopped(struct file_life *life, const struct lock_id *id,
                       const struct record *record);
 
 /* Calls changed once, from a separate thread, when the holder's slot is unlocked: it has
- * released the lock, or has died. Does nothing if there is no such slot, or too many are
- * watched. */
-void file_life_watch(struct file_life *life, const struct lock_id *id, const struct record *record,
+ * released the lock, or has died. Does nothing if too many are watched. False if no other process
+ * has such a slot. */
+bool file_life_watch(struct file_life *life, const struct lock_id *id, const struct record *record,
                      void (*changed)(void *user), void *user);
 
-/* The seats of the lock with this name, as in file_seats.h. Without the file, no seat is needed. */
+/* The seats of a lock, as in file_seats.h. Each limit has its own, since waiters with a lower one
+ * do not see all slots. Without the file, no seat is needed. */
 bool file_life_take_seat(struct file_life *life, uint64_t task, const struct lock_id *name,
-                         void (*changed)(void *user), void *user);
+                         uint8_t limit, void (*changed)(void *user), void *user);
 bool file_life_watch_seat(struct file_life *life, uint64_t task);
 void file_life_leave_seat(struct file_life *life, uint64_t task);
 

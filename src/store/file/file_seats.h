@@ -18,7 +18,7 @@ struct file_seat {
     struct file_watch watch; /* of its seat; started: it has not taken the seat yet */
 };
 
-/* Zeroed at first. Further waiters of the same process need no seat. */
+/* Zeroed at first. If more tasks of one store wait, the rest go on as if they had a seat. */
 struct file_seats {
     struct file_seat all[WATCHES_MAX];
 };

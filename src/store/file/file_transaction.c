@@ -158,15 +158,16 @@ static void file_let_go(struct file_store *file, const struct store_request *pen
     }
 }
 
-/* An acquisition needs a seat from its first refusal until it has the lock. */
+/* A waiter needs a seat from its first refusal until it has the lock. */
 static void update_seat(struct file_store *file, const struct store_request *pending,
                         struct outcome *outcome)
 {
     if (outcome->kind == OUTCOME_APPLIED) {
         file_life_leave_seat(file->life, pending->tag);
-    } else if (pending->name != NULL && !pending->ask->urgent) {
+    } else if (pending->ask->waiter_limit > 0) {
         outcome->record.crowded = !file_life_take_seat(
-            file->life, pending->tag, pending->name, file->store.changed, file->store.changed_user);
+            file->life, pending->tag, pending->name, pending->ask->waiter_limit,
+            file->store.changed, file->store.changed_user);
     }
 }
 
