@@ -143,6 +143,17 @@ teardown() {
     run -0 ddblock run --no-wait "$LOCK" -- true
 }
 
+@test "a run that comes right after the lock file was removed says so, and does not hang" {
+    start_holder --lease 10m
+    kill -STOP "$holder_pid" # it has not noticed yet
+    rm "${PLACE[1]}"
+    run -78 ddblock run --wait 20s "$LOCK" -- true
+    [[ $output == *"removed or truncated while other processes had it open"* ]]
+    kill -CONT "$holder_pid"
+    expect_end 76 "$holder_pid"
+    run -0 ddblock run --no-wait "$LOCK" -- true
+}
+
 @test "a disk that fills up does not cost a lock" {
     unshare -rm true 2>/dev/null || skip "no mount namespace to test with"
     # shellcheck disable=SC2016 # for the inner shells

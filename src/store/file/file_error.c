@@ -21,7 +21,7 @@ bool file_error_is_busy(int rc)
 
 ddblock_status file_error_status(int rc)
 {
-    if (rc == SQLITE_READONLY_DBMOVED) {
+    if (rc == SQLITE_READONLY_DBMOVED || rc == SQLITE_IOERR_SHORT_READ) {
         return DDBLOCK_NO_TABLE;
     }
     switch (primary(rc)) {
@@ -52,6 +52,12 @@ const char *file_error_text(int rc)
     if (rc == SQLITE_READONLY_DBMOVED) {
         return "it or its log (-wal, -shm) was removed or replaced while it was open; locks held "
                "in it are lost";
+    }
+    if (rc == SQLITE_IOERR_SHORT_READ) {
+        /* The index (-shm) names pages that the log does not have. It is only rebuilt when nobody
+         * has it open (os_unix.c, unixLockSharedMemory), so retrying would keep it broken. */
+        return "it or its log (-wal) was removed or truncated while other processes had it open; "
+               "try again when they have ended";
     }
     if (rc == SQLITE_READONLY) {
         /* SQLite opens the log with O_CREAT. In a sticky folder Linux refuses that for files of
