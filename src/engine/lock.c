@@ -25,6 +25,7 @@ ddblock_status lock_create(struct ddblock_client *client, const ddblock_id *id,
     struct lock_id *copy = NULL;
     struct slots *slots = NULL;
     struct ddblock_lock *lock;
+    struct machine_room *room;
     ddblock_status status = lock_id_create(id, &copy, error);
 
     if (status == DDBLOCK_OK && patience->slots > 1) {
@@ -35,7 +36,9 @@ ddblock_status lock_create(struct ddblock_client *client, const ddblock_id *id,
         return status;
     }
     lock = calloc(1, sizeof(*lock));
-    if (lock == NULL) {
+    room = lock != NULL ? malloc(sizeof(*room)) : NULL;
+    if (room == NULL) {
+        free(lock);
         slots != NULL ? slots_destroy(slots) : lock_id_destroy(copy);
         return status_set(error, DDBLOCK_NO_MEMORY, "no memory for a lock");
     }
@@ -49,7 +52,7 @@ ddblock_status lock_create(struct ddblock_client *client, const ddblock_id *id,
     atomic_init(&lock->deadline_ns, INT64_MIN);
     atomic_init(&lock->touched_ns, INT64_MIN);
     atomic_init(&lock->token, 0);
-    machine_init(&lock->machine, &client->config, patience);
+    machine_init(&lock->machine, &client->config, patience, room);
     lock->task.operations = &lock_operations;
     lock->task.id = lock->id;
     lock->task.name = lock->id;
@@ -332,7 +335,7 @@ ddblock_status lock_guid(struct ddblock_lock *lock, unsigned char ret_guid[DDBLO
     if ((lock->state == DDBLOCK_STATE_HELD || lock->state == DDBLOCK_STATE_AT_RISK) &&
         !lock->releasing) {
         /* The oldest is the one whose write was confirmed. */
-        memcpy(ret_guid, lock->machine.mine.entries[0].guid.bytes, GUID_SIZE);
+        *(struct guid *)ret_guid = lock->machine.mine.entries[0].guid;
         status = DDBLOCK_OK;
     }
     (void)pthread_mutex_unlock(&lock->engine->mutex);

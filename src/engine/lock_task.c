@@ -19,6 +19,14 @@ static struct ddblock_lock *from_task(struct task *task)
     return (struct ddblock_lock *)task;
 }
 
+static void free_room(struct machine_room *room)
+{
+    if (room != NULL) {
+        explicit_bzero(room, sizeof(*room));
+        free(room);
+    }
+}
+
 void lock_free(struct ddblock_lock *lock)
 {
     engine_close_fd(lock->engine, lock->event_fd);
@@ -27,6 +35,7 @@ void lock_free(struct ddblock_lock *lock)
     } else {
         lock_id_destroy(lock->id);
     }
+    free_room(lock->machine.room);
     explicit_bzero(&lock->machine, sizeof(lock->machine)); /* guids are the right to release */
     look_ahead_leave(lock->ahead); /* its acquisition has never run, or not to its end */
     free(lock->failure);
@@ -36,6 +45,22 @@ void lock_free(struct ddblock_lock *lock)
     free(lock->task.data);
     free(lock->next_data);
     free(lock);
+}
+
+/* With the mutex held meanwhile, since lock_guid reads the machine's guids from other threads. */
+static struct effects step_machine(struct ddblock_lock *lock, const struct event *event)
+{
+    struct machine *machine = &lock->machine;
+    struct machine_room *room = machine_wants_room(machine, event) ? malloc(sizeof(*room)) : NULL;
+    struct effects effects;
+
+    (void)pthread_mutex_lock(&lock->engine->mutex);
+    if (room != NULL) {
+        machine_give_room(machine, room);
+    }
+    effects = machine_step(machine, event);
+    (void)pthread_mutex_unlock(&lock->engine->mutex);
+    return effects;
 }
 
 static struct effects lock_step(struct task *task, const struct event *event)
@@ -49,7 +74,7 @@ static struct effects lock_step(struct task *task, const struct event *event)
     if (event->kind == EVENT_ACQUIRE) {
         lock_recall(lock);
     }
-    effects = machine_step(&lock->machine, &own);
+    effects = step_machine(lock, &own);
     if (lock->slots != NULL && lock->slots->ids[lock->machine.slot - 1] != lock->id) {
         lock_change_slot(lock);
     }
@@ -68,14 +93,15 @@ static void lock_queued(struct task *task, const struct task *first)
 {
     struct ddblock_lock *lock = from_task(task);
     const struct machine *ahead = &((const struct ddblock_lock *)first)->machine;
-    struct record *seen = &lock->machine.seen;
+    struct record *seen = &lock->machine.room->seen;
 
-    *seen = ahead->seen;
+    *seen = *machine_seen(ahead);
     if (!instant_before(machine_deadline(ahead), clock_now())) {
         *seen = (struct record){
-            .kind = ahead->config.kind == DDBLOCK_FAIL_OPEN ? RECORD_FAIL_OPEN : RECORD_FAIL_CLOSED,
+            .kind =
+                ahead->config->kind == DDBLOCK_FAIL_OPEN ? RECORD_FAIL_OPEN : RECORD_FAIL_CLOSED,
             .token = ahead->token,
-            .lease_ms = ahead->config.lease_ms,
+            .lease_ms = ahead->config->lease_ms,
             .acquired_time_unix_ms = -1,
         };
         text_copy(seen->owner, sizeof(seen->owner), bytes_from_string(lock->task.owner));
@@ -121,7 +147,7 @@ static void keep_failure(struct ddblock_lock *lock, const struct store_reply *re
  * a new one, or the same one with a later write. With the mutex held. */
 static bool keep_holder(struct ddblock_lock *lock, const struct store_reply *reply)
 {
-    const struct record *seen = &lock->machine.seen;
+    const struct record *seen = machine_seen(&lock->machine);
     bool held = record_is_held(seen) || seen->kind == RECORD_STRANGER;
     bool done = lock->machine.result == DDBLOCK_DONE;
 
@@ -335,7 +361,7 @@ static void log_notice(const struct ddblock_lock *lock, const struct effects *ef
         engine_log(engine, DDBLOCK_LOG_INFO, "%s: acquired, token %" PRIu64, name,
                    lock->machine.token);
         /* The last token that is remembered may be of another slot. */
-        if (lock->machine.config.kind == DDBLOCK_FAIL_OPEN && lock->slots == NULL) {
+        if (lock->machine.config->kind == DDBLOCK_FAIL_OPEN && lock->slots == NULL) {
             log_fallen_token(lock, name);
         }
         break;
@@ -400,7 +426,7 @@ static void log_trouble(struct ddblock_lock *lock)
 
     if (lock->engine->log == NULL || troubled == lock->troubled ||
         machine->state > STATE_CHECKING ||
-        (machine->state < STATE_HELD && machine->seen.kind == RECORD_UNKNOWN)) {
+        (machine->state < STATE_HELD && machine_seen(machine)->kind == RECORD_UNKNOWN)) {
         return;
     }
     lock->troubled = troubled;
@@ -436,6 +462,7 @@ static void lock_publish(struct task *task, const struct effects *effects,
     if (changed || effects->notice != NOTICE_NONE) {
         signal_change(lock);
     }
+    free_room(machine_take_room(&lock->machine));
     (void)pthread_mutex_unlock(&lock->engine->mutex);
     /* This is the application's code: call it without the mutex, and after notifying the
      * waiters, since it may take its time. The task is ours until lock_ended(). */

@@ -29,8 +29,8 @@ struct ddblock_lock {
     struct slots *slots; /* of which one is to be acquired; NULL: the lock has no limit but 1 */
     void *user;
 
-    /* Only for the thread that runs the loop. */
-    struct machine machine;
+    /* Only for the thread that runs the loop; others may read the guids with the mutex held. */
+    struct machine machine;   /* its room is from malloc */
     struct look_ahead *ahead; /* while it is being acquired; NULL: no other lock follows */
 
     /* Written by that thread with the mutex held, which other threads need to read it. */

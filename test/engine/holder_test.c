@@ -192,6 +192,24 @@ TEST_WITH(time_is_ensured_by_a_heartbeat, in_memory, tear_down)
     assert_int_equal(ddblock_release(lock, NULL), DDBLOCK_OK);
 }
 
+/* For ThreadSanitizer: the store's thread changes the guid meanwhile. */
+TEST_WITH(the_guid_can_be_read_during_heartbeats, in_memory, tear_down)
+{
+    struct fixture *f = *state;
+    unsigned char last[DDBLOCK_GUID_SIZE] = {0};
+    unsigned char guid[DDBLOCK_GUID_SIZE];
+    ddblock_lock *lock;
+
+    use_client(f, LEASE_MS, 1);
+    lock = start_lock(f->client, &f->id, DDBLOCK_FOREVER);
+    assert_int_equal(ddblock_acquire_wait(lock, DDBLOCK_FOREVER, NULL), DDBLOCK_OK);
+    for (int changes = 0; changes < 50; memcpy(last, guid, sizeof(last))) {
+        assert_int_equal(ddblock_lock_guid(lock, guid), DDBLOCK_OK);
+        changes += memcmp(last, guid, sizeof(guid)) != 0;
+    }
+    assert_int_equal(ddblock_release(lock, NULL), DDBLOCK_OK);
+}
+
 TEST_WITH(ensure_tells_that_the_lock_is_lost_or_not_there_yet, in_memory, tear_down)
 {
     struct fixture *f = *state;

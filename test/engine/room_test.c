@@ -1,0 +1,62 @@
+/* room_test.c - a held lock gives up most of its memory, and gets it back when a heartbeat goes
+ * wrong. */
+#include "engine/still.h"
+
+/* Until the next heartbeat is under way. */
+static void send_heartbeat(struct still *f)
+{
+    while (f->fake.sent_count == 0) {
+        fake_host_pass_ms(&f->host, 10);
+        turn(f);
+    }
+}
+
+TEST_WITH(a_lock_has_room_only_while_heartbeats_are_in_doubt, still_set_up, still_tear_down)
+{
+    struct still *f = *state;
+    struct ddblock_lock *lock = acquire(f);
+
+    assert_null(lock->machine.room);
+    for (size_t doubts = 0; doubts < GUIDS_MAX; doubts++) {
+        send_heartbeat(f);
+        assert_int_equal(f->fake.sent[0].ask.mine_count, 1 + doubts);
+        fake_store_lose(&f->fake, 0);
+        turn(f);
+    }
+    send_heartbeat(f);
+    carry_out_all(f);
+    assert_null(lock->machine.room);
+    assert_int_equal(release(f, lock), DDBLOCK_OK);
+}
+
+TEST_WITH(a_holder_learns_who_took_its_lock, still_set_up, still_tear_down)
+{
+    struct still *f = *state;
+    struct ddblock_lock *lock = acquire(f);
+    ddblock_error error = {0};
+
+    f->fake.record.guid.bytes[0] ^= 1;
+    f->fake.record.token++;
+    (void)strcpy(f->fake.record.owner, "alice");
+    send_heartbeat(f);
+    carry_out_all(f);
+    assert_int_equal(lock_state(lock, &error), DDBLOCK_STATE_LOST);
+    assert_string_equal(error.message, "the lock was taken by alice (token 2, lease 10000 ms)");
+    assert_int_equal(release(f, lock), DDBLOCK_LOST);
+}
+
+/* A heartbeat that reaches the table twice is refused by its own write. */
+TEST_WITH(a_holder_does_not_take_its_own_write_for_another_holder, still_set_up, still_tear_down)
+{
+    struct still *f = *state;
+    struct ddblock_lock *lock = acquire(f);
+    ddblock_info info;
+
+    send_heartbeat(f);
+    f->fake.record.guid = foreign_guid_from(&f->fake.sent[0].ask.fresh);
+    carry_out_all(f);
+    send_heartbeat(f);
+    carry_out_all(f);
+    assert_int_equal(lock_holder(lock, &info), DDBLOCK_PENDING);
+    assert_int_equal(release(f, lock), DDBLOCK_OK);
+}
