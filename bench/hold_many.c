@@ -9,17 +9,17 @@
  *
  *     locks lost at_risk heartbeats cpu_us_per_heartbeat bytes_per_lock bytes_per_lock_max
  *     resident_bytes_per_lock least_remaining_ms library_cpu_ms wake_ups requests_per_heartbeat
- *     resident_mib acquire_us_per_lock release_us_per_lock
+ *     resident_mib acquire_us_per_lock release_us_per_lock unshared_mib not_acquired
  *
- * It stops acquiring when the store is too slow for more. "locks" is how many it got, and the rest
- * count as lost.
+ * It stops acquiring when the store is too slow for more. "locks" is how many it got. The rest are
+ * not_acquired, and count as lost too.
  *
  * CPU is user and system time of this process while it holds the locks, divided by the heartbeats
  * that it sent meanwhile. library_cpu_ms is that of the library's threads alone, which slept
  * and were woken wake_ups times. Memory is what malloc has given out since before the first lock,
  * when as many connections had been in use as the locks need: the median and the maximum of a
  * sample each second, in some of which heartbeats wait for a connection. The resident set is
- * measured at the end. */
+ * measured at the end; its unshared part is what no file backs (RssAnon in proc(5)). */
 #include <inttypes.h>
 #include <malloc.h>
 #include <poll.h>
@@ -57,22 +57,25 @@ struct usage {
     double cpu_us;
     double library_cpu_us;
     double resident_bytes;
+    double unshared_bytes;
     long long replies;
     long long wake_ups;
     long long renewals; /* as the library counts them */
 };
 
-static double resident_bytes(void)
+static void read_memory(struct usage *usage)
 {
     FILE *file = fopen("/proc/self/statm", "r");
     long total = 0;
     long resident = 0;
+    long shared = 0;
 
-    if (file == NULL || fscanf(file, "%ld %ld", &total, &resident) != 2) {
+    if (file == NULL || fscanf(file, "%ld %ld %ld", &total, &resident, &shared) != 3) {
         die("no /proc/self/statm");
     }
     (void)fclose(file);
-    return (double)resident * (double)sysconf(_SC_PAGESIZE);
+    usage->resident_bytes = (double)(resident * sysconf(_SC_PAGESIZE));
+    usage->unshared_bytes = (double)((resident - shared) * sysconf(_SC_PAGESIZE));
 }
 
 /* What malloc has given to this process: freed memory may stay resident for the next caller. */
@@ -86,18 +89,20 @@ static double allocated_bytes(void)
 static struct usage usage_now(const struct bench *bench)
 {
     ddblock_metrics metrics;
+    struct usage usage;
 
     if (ddblock_store_metrics(bench->store, &metrics) != DDBLOCK_OK) {
         die("no metrics");
     }
-    return (struct usage){
+    usage = (struct usage){
         .cpu_us = cpu_us(),
         .library_cpu_us = cpu_of_others_us(),
-        .resident_bytes = resident_bytes(),
         .replies = standin_answered(&bench->standin),
         .wake_ups = wake_ups(),
         .renewals = (long long)metrics.requests_renew,
     };
+    read_memory(&usage);
+    return usage;
 }
 
 static void open_client(struct bench *bench, int64_t lease_ms, int64_t heartbeat_ms)
@@ -196,15 +201,16 @@ static void print(const struct bench *bench, const struct usage *empty, const st
     double count = (double)bench->count;
     double median = quantile(bench->allocated_bytes, (size_t)bench->seconds, 0.5);
 
-    printf("%ld %ld %ld %lld %.1f %.0f %.0f %.0f %" PRId64 " %.1f %lld %.3f %.1f %.0f %.0f\n",
-           bench->count, bench->lost, bench->at_risk, renewals,
-           renewals > 0 ? (last->cpu_us - first->cpu_us) / (double)renewals : 0.0, median / count,
-           bench->allocated_bytes[bench->seconds - 1] / count,
-           (last->resident_bytes - empty->resident_bytes) / count, bench->least_remaining_ms,
-           (last->library_cpu_us - first->library_cpu_us) / 1000, last->wake_ups - first->wake_ups,
-           renewals > 0 ? (double)replies / (double)renewals : 0.0,
-           last->resident_bytes / 1024 / 1024, bench->acquire_ms * 1e3 / count,
-           bench->release_ms * 1e3 / count);
+    printf(
+        "%ld %ld %ld %lld %.1f %.0f %.0f %.0f %" PRId64 " %.1f %lld %.3f %.1f %.0f %.0f %.1f %ld\n",
+        bench->count, bench->lost, bench->at_risk, renewals,
+        renewals > 0 ? (last->cpu_us - first->cpu_us) / (double)renewals : 0.0, median / count,
+        bench->allocated_bytes[bench->seconds - 1] / count,
+        (last->resident_bytes - empty->resident_bytes) / count, bench->least_remaining_ms,
+        (last->library_cpu_us - first->library_cpu_us) / 1000, last->wake_ups - first->wake_ups,
+        renewals > 0 ? (double)replies / (double)renewals : 0.0, last->resident_bytes / 1024 / 1024,
+        bench->acquire_ms * 1e3 / count, bench->release_ms * 1e3 / count,
+        last->unshared_bytes / 1024 / 1024, bench->wanted - bench->count);
 }
 
 static void run(struct bench *bench)

@@ -128,9 +128,9 @@ func cpuUs() float64 {
 	return float64(usage.Utime.Nano()+usage.Stime.Nano()) / 1e3
 }
 
-func residentMib() float64 {
+func statusMib(name string) float64 {
 	var kib float64
-	_, rest, _ := strings.Cut(string(must(os.ReadFile("/proc/self/status"))), "VmRSS:")
+	_, rest, _ := strings.Cut(string(must(os.ReadFile("/proc/self/status"))), name+":")
 	must(fmt.Sscan(rest, &kib))
 	return kib / 1024
 }
@@ -180,7 +180,7 @@ func (s *standin) heartbeats(count, seconds int) {
 			lost++
 		}
 	}
-	fmt.Printf("%d %.1f %.1f %d\n", sent, used/float64(sent), residentMib(), lost)
+	fmt.Printf("%d %.1f %.1f %.1f %d 0\n", sent, used/float64(sent), statusMib("VmRSS"), statusMib("RssAnon"), lost)
 }
 
 // sample is one wait: since the release or the kill, and the whole of it.

@@ -128,13 +128,13 @@ public final class Peer {
         return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getProcessCpuTime() / 1e3;
     }
 
-    private static double residentMib() throws IOException {
+    private static double statusMib(String name) throws IOException {
         for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
-            if (line.startsWith("VmRSS:")) {
+            if (line.startsWith(name + ":")) {
                 return Double.parseDouble(line.replaceAll("[^0-9]", "")) / 1024;
             }
         }
-        throw new IOException("no VmRSS");
+        throw new IOException("no " + name);
     }
 
     private static double quantile(List<Double> values, double share) {
@@ -188,7 +188,8 @@ public final class Peer {
         TimeUnit.SECONDS.sleep(seconds);
         double used = cpuUs() - cpu;
         long sent = standin.counts().since(before).requests;
-        print("%d %.1f %.1f %d", sent, used / sent, residentMib(), locks.stream().filter(LockItem::isExpired).count());
+        print("%d %.1f %.1f %.1f %d 0", sent, used / sent, statusMib("VmRSS"), statusMib("RssAnon"),
+            locks.stream().filter(LockItem::isExpired).count());
     }
 
     private void printSamples(List<double[]> samples, Counts before, String file) throws Exception {

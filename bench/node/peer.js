@@ -154,30 +154,40 @@ function watchHeartbeats(client, leaseMs)
     return ids => ids.filter(id => look(id, now()) || lost.has(id)).length;
 }
 
-async function acquireAll(client, names)
+/* Adds each name to held once it has that lock. */
+async function acquireAll(client, names, held = [])
 {
     for (let first = 0; first < names.length; first += AT_ONCE)
     {
-        await Promise.all(names.slice(first, first + AT_ONCE).map(name => acquire(client, name)));
+        await Promise.all(names.slice(first, first + AT_ONCE).map(name => acquire(client, name).then(() => held.push(name))));
     }
 }
 
-/* heartbeats cpu_us_per_heartbeat resident_mib lost, with a lease of 10 s and a heartbeat of 3 s */
+/* A line of /proc/self/status, such as VmRSS. */
+function statusMib(name)
+{
+    return (parseInt(fs.readFileSync("/proc/self/status", "utf8").split(`${name}:`)[1]) / 1024).toFixed(1);
+}
+
+/* heartbeats cpu_us_per_heartbeat resident_mib unshared_mib lost not_acquired, with a lease of 10 s and a heartbeat
+ * of 3 s */
 async function heartbeats(standin, count, seconds)
 {
     const client = openClient(standin);
     const names = Array.from({ length: count }, (_, i) => `lock-${i}`);
+    const acquired = [];
 
-    /* On a slow machine, heartbeats can keep the last acquisitions from coming through. Those count as lost. */
-    await Promise.race([sleep(30e3), acquireAll(client, names).catch(console.error)]);
+    /* On a slow machine, heartbeats can keep the last acquisitions from coming through. */
+    await Promise.race([sleep(30e3), acquireAll(client, names, acquired).catch(console.error)]);
+    const watched = [...acquired];
     const before = await standin.counts();
     const countLost = watchHeartbeats(client, 10000);
     const cpu = process.cpuUsage();
     await sleep(seconds * 1000);
     const used = cpuUs(cpu);
     const sent = difference(await standin.counts(), before).requests;
-    console.log(`${sent} ${(used / sent).toFixed(1)} ` +
-        `${(process.memoryUsage.rss() / 1024 / 1024).toFixed(1)} ${countLost(names)}`);
+    console.log(`${sent} ${(used / sent).toFixed(1)} ${statusMib("VmRSS")} ${statusMib("RssAnon")} ` +
+        `${countLost(watched)} ${count - acquired.length}`);
 }
 
 function difference(after, before)

@@ -9,7 +9,7 @@ beside() {
     case $who-$work in
     ours-cycles) "$PROGRAMS/cycles" "$STANDIN" "$@" ;;
     ours-heartbeats) # its main thread only checks the locks
-        "$PROGRAMS/hold_many" "$STANDIN" "$@" | awk '{ print $4, ($4 ? $10 * 1000 / $4 : 0), $13, $2 }' ;;
+        "$PROGRAMS/hold_many" "$STANDIN" "$@" | awk '{ print $4, ($4 ? $10 * 1000 / $4 : 0), $13, $16, $2 - $17, $17 }' ;;
     ours-next) "$PROGRAMS/next_holder" "$STANDIN" "${@:1:3}" -1 "${@:4}" ;;
     ours-crash) "$PROGRAMS/next_holder" --crash "$STANDIN" "${@:1:2}" -1 "${@:3}" ;;
     ours-contend) "$PROGRAMS/contend" "$STANDIN" "$1" 1 "$2" "$3" 3000 5 5 ;;
@@ -118,7 +118,8 @@ headlines() {
     row_beside 'from a release to the next holder, after a short wait' next 2 2 s 1000
     row_beside '… after a long wait' next-long 2 2 s 1000
     row_beside 'memory with one lock' heartbeats-1 3 0 MiB
-    row_beside "of $1 locks, not held after 15 s" "heartbeats-$1" 4 0
+    row_beside "… with $1" "heartbeats-$1" 3 0 MiB
+    row_beside "of these, lost within 15 s" "heartbeats-$1" 5 0
 }
 
 find_clients() {
@@ -149,9 +150,11 @@ table_of_clients() {
         row_beside '… requests a turn' "contend-$many" 6 1
     done
     for many in $(count '1 1000 10000' '1 2'); do
-        row_beside "locks wanted: $many; lost or not acquired" "heartbeats-$many" 4 0
+        row_beside "locks wanted: $many; not acquired" "heartbeats-$many" 6 0
+        row_beside '… acquired and then lost' "heartbeats-$many" 5 0
         row_beside '… CPU of a heartbeat' "heartbeats-$many" 2 0 µs
-        row_beside '… resident memory' "heartbeats-$many" 3 0 MiB
+        row_beside '… resident memory' "heartbeats-$many" 3 1 MiB
+        row_beside '… of it not shared with other processes' "heartbeats-$many" 4 1 MiB
     done
     load
     has_npm || skipped 'the client for Node.js, which is not installed'
