@@ -62,23 +62,24 @@ section_short() {
     load
 }
 
-# cpu_ns PID…: what all threads of these processes have used.
+# cpu_ns PID…: what all threads of these processes have used, as far as they still run.
 cpu_ns() {
     local pid files=()
     for pid in "$@"; do
-        files+=(/proc/"$pid"/task/*/schedstat)
+        [ ! -e "/proc/$pid" ] || files+=(/proc/"$pid"/task/*/schedstat)
     done
     awk '{ sum += $1 } END { print sum }' "${files[@]}"
 }
 
 # wait_in_file COUNT: so many processes wait for one lock in a file and hand it over ten times. Prints
-# "cores_in_use median_ms longest_ms".
+# "refused cores_in_use median_ms longest_ms".
 wait_in_file() {
     local pids=() i before began cores
     local turn='echo "$EPOCHREALTIME" >>"$0/turns"; read -r _ <>"$0/end"; echo "$EPOCHREALTIME" >>"$0/turns"'
     : >"$scratch/turns"
+    : >"$scratch/messages"
     for ((i = 0; i <= $1; i++)); do
-        "$TOOL" run --quiet --wait 1h --file "$scratch/many" lock -- bash -c "$turn" "$scratch" &
+        "$TOOL" run --quiet --wait 1h --file "$scratch/many" lock -- bash -c "$turn" "$scratch" 2>>"$scratch/messages" &
         pids+=("$!")
         ((i % 4)) || sleep 0.05
     done
@@ -94,6 +95,7 @@ wait_in_file() {
     done
     kill "${pids[@]}" 2>/dev/null || true
     wait "${pids[@]}" || true
+    awk '/too many processes/ { refused++ } END { printf "%d ", refused }' "$scratch/messages"
     awk 'NR % 2 == 0 { released = $1 } NR % 2 == 1 && NR > 1 { print ($1 - released) * 1000 }' "$scratch/turns" | head -n 10 |
         sort -g | awk -v cores="$cores" '{ ms[NR] = $1 } END { printf "%s %.0f %.0f\n", cores, ms[5], ms[NR] }'
 }
@@ -101,11 +103,11 @@ wait_in_file() {
 section_waiters() {
     local many line
     mkfifo "$scratch/end"
-    echo '| processes that wait | cores that they use | from a release to the next command, median | longest |'
-    echo '| --- | --- | --- | --- |'
-    for many in $(count '100 1000 3000' '11 12'); do
+    echo '| processes | refused | cores that the others use | from a release to the next command, median | longest |'
+    echo '| --- | --- | --- | --- | --- |'
+    for many in $(count '100 1000 3000 5000' '11 12'); do
         read -r -a line <<<"$(wait_in_file "$many")"
-        printf '| %s | %s | %s ms | %s ms |\n' "$many" "${line[@]}"
+        printf '| %s | %s | %s | %s ms | %s ms |\n' "$many" "${line[@]}"
     done
     load
 }

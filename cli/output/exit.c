@@ -26,6 +26,7 @@ int exit_from_status(ddblock_status status)
     case DDBLOCK_UNAVAILABLE:
     case DDBLOCK_THROTTLED:
     case DDBLOCK_DENIED:
+    case DDBLOCK_CROWDED:
         return EXIT_STORE;
     case DDBLOCK_NO_CREDENTIALS:
     case DDBLOCK_NO_TABLE:

@@ -84,7 +84,8 @@ typedef enum ddblock_class {
     X(BAD_ITEM, 15, FIX, "the item is not a well-formed lock")                                     \
     X(FORKED, 16, BUG, "the object belongs to the parent process")                                 \
     X(INTERNAL, 17, BUG, "a fault of ddblock itself")                                              \
-    X(DONE, 18, STOP, "this run is already done")
+    X(DONE, 18, STOP, "this run is already done")                                                  \
+    X(CROWDED, 19, FIX, "too many processes are waiting in the lock file")
 
 typedef enum ddblock_status {
 #define DDBLOCK_STATUS_ENUM(name, number, class_, text) DDBLOCK_##name = number,
@@ -432,9 +433,10 @@ static inline void ddblock_acquire_options_init(ddblock_acquire_options *options
  * the handle to ddblock_release.
  *
  * Returns DDBLOCK_OK; DDBLOCK_NOT_ACQUIRED (the message names the holder); DDBLOCK_DONE (only with
- * once_per_ms or once_slot); DDBLOCK_INVALID, DDBLOCK_UNAVAILABLE, DDBLOCK_THROTTLED,
- * DDBLOCK_DENIED, DDBLOCK_NO_CREDENTIALS, DDBLOCK_NO_TABLE, DDBLOCK_WRONG_SCHEMA,
- * DDBLOCK_WRONG_KIND, DDBLOCK_BAD_ITEM, DDBLOCK_FORKED, DDBLOCK_NO_MEMORY,
+ * once_per_ms or once_slot); DDBLOCK_CROWDED (about 4,000 processes are already waiting in the
+ * lock file, and the poll period is under a second); DDBLOCK_INVALID, DDBLOCK_UNAVAILABLE,
+ * DDBLOCK_THROTTLED, DDBLOCK_DENIED, DDBLOCK_NO_CREDENTIALS, DDBLOCK_NO_TABLE,
+ * DDBLOCK_WRONG_SCHEMA, DDBLOCK_WRONG_KIND, DDBLOCK_BAD_ITEM, DDBLOCK_FORKED, DDBLOCK_NO_MEMORY,
  * DDBLOCK_INTERNAL. After any of them nothing is held and there is no handle. */
 DDBLOCK_API ddblock_status ddblock_acquire(ddblock_client *client, const ddblock_id *id,
                                            const ddblock_acquire_options *options,

@@ -66,6 +66,12 @@ static uint8_t waiter_limit(const struct step *step)
     return machine->patience.slots > 1 ? machine->patience.slots : 1;
 }
 
+static bool polls_often(const struct machine_config *config)
+{
+    return duration_to_ms(config->kind == DDBLOCK_FAIL_CLOSED ? config->acquire_period
+                                                              : config->poll) < 1000;
+}
+
 static struct request *send(const struct step *step, enum request_kind kind, enum machine_state to)
 {
     struct request *request = &step->effects->request;
@@ -80,6 +86,7 @@ static struct request *send(const struct step *step, enum request_kind kind, enu
     request->unattended = step->machine->config->heartbeat.ns == 0;
     request->urgent = to >= STATE_HELD;
     request->waiter_limit = waiter_limit(step);
+    request->polls_often = polls_often(step->machine->config);
     return request;
 }
 

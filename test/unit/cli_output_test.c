@@ -143,7 +143,7 @@ TEST(every_status_has_its_exit_status)
         [DDBLOCK_INVALID] = 64,     [DDBLOCK_NO_CREDENTIALS] = 78, [DDBLOCK_DENIED] = 69,
         [DDBLOCK_NO_TABLE] = 78,    [DDBLOCK_WRONG_SCHEMA] = 78,   [DDBLOCK_WRONG_KIND] = 78,
         [DDBLOCK_BAD_ITEM] = 78,    [DDBLOCK_FORKED] = 70,         [DDBLOCK_INTERNAL] = 70,
-        [DDBLOCK_DONE] = 0,
+        [DDBLOCK_DONE] = 0,         [DDBLOCK_CROWDED] = 69,
     };
 
 #define STATUS_CHECK(name, number, class_, text)                                                   \

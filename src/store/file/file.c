@@ -209,7 +209,7 @@ static void file_hand_over(struct store *store, uint64_t tag, const struct lock_
 
 static void file_forget(struct store *store, uint64_t tag, const struct lock_id *id)
 {
-    file_life_leave_seat(file_from(store)->life, tag);
+    file_stop_waiting(file_from(store), tag);
     file_life_end(file_from(store)->life, tag, id);
 }
 
@@ -234,6 +234,7 @@ static void file_destroy(struct store *store, bool forked)
      * the parent" (howtocorrupt.html, section 2.6). Its memory and its
      * descriptors stay until the child ends or calls exec. */
     if (!forked) {
+        file_ticket_return(&file->ticket);
         file_database_close(file->database);
         process_leave();
         waker_close(&file->waker);

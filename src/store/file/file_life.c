@@ -426,3 +426,8 @@ void file_life_leave_seat(struct file_life *life, uint64_t task)
         file_seats_leave(&life->seats, task);
     }
 }
+
+bool file_life_uses_seats(const struct file_life *life)
+{
+    return life != NULL && file_seats_are_used(&life->seats);
+}

@@ -66,5 +66,6 @@ bool file_life_take_seat(struct file_life *life, uint64_t task, const struct loc
                          uint8_t limit, void (*changed)(void *user), void *user);
 bool file_life_watch_seat(struct file_life *life, uint64_t task);
 void file_life_leave_seat(struct file_life *life, uint64_t task);
+bool file_life_uses_seats(const struct file_life *life);
 
 #endif

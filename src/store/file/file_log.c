@@ -30,15 +30,20 @@ static int change_lock(sqlite3 *db, enum log_lock lock, int change)
     return file->pMethods->xShmLock(file, (int)lock, 1, change);
 }
 
-void file_log_reserve(const char *path)
+int file_log_open(const char *path)
 {
     char log[PATH_MAX + 8];
-    struct stat about = {0};
-    int fd;
 
     (void)snprintf(log, sizeof(log), "%s-wal", path);
     /* SQLite has no locks on this file that closing it would drop. */
-    fd = open(log, O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+    return open(log, O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+}
+
+void file_log_reserve(const char *path)
+{
+    struct stat about = {0};
+    int fd = file_log_open(path);
+
     if (fd < 0) {
         return;
     }

@@ -18,6 +18,9 @@ enum {
     LOG_FRAMES_FOUND_MAX = 64,
 };
 
+/* Opens the log of this lock file for writing. The caller closes it. -1: that failed. */
+int file_log_open(const char *path);
+
 /* Sees to it that the disk has room for all of the log: else a disk that fills up would cost a
  * young file its locks, since their renewals could not be written. path is that of the file of
  * locks. Where it cannot be had, nothing happens. */

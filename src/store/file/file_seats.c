@@ -1,7 +1,6 @@
 /* file_seats.c - limits how many processes compete for one lock. */
 #include "store/file/file_seats.h"
 
-#include <errno.h>
 #include <fcntl.h>
 
 #include "base/random.h"
@@ -16,25 +15,16 @@ static struct file_seat *find(struct file_seats *seats, uint64_t task_plus_1)
     return NULL;
 }
 
-/* False only if another waiter has the byte, which gives EAGAIN: fcntl(2), F_OFD_SETLK. After any
- * other error the waiter goes on as if it had a seat. */
-static bool change_lock(int fd, off_t offset, short type)
-{
-    struct flock lock = {.l_type = type, .l_whence = SEEK_SET, .l_start = offset, .l_len = 1};
-
-    return fcntl(fd, F_OFD_SETLK, &lock) == 0 || errno != EAGAIN;
-}
-
 /* Takes any seat that is free, in place of the one that the thread waits for. */
 static bool take_free(struct file_watch *watch, off_t first)
 {
     for (off_t offset = first; offset < first + SEATS; offset++) {
-        if (change_lock(watch->fd, offset, F_WRLCK)) {
+        if (file_watch_change_lock(watch->fd, offset, F_WRLCK)) {
             bool other = watch->started && watch->offset != offset;
 
             file_watch_stop(watch);
             if (other) { /* the thread may just have got it */
-                (void)change_lock(watch->fd, watch->offset, F_UNLCK);
+                (void)file_watch_change_lock(watch->fd, watch->offset, F_UNLCK);
             }
             watch->offset = offset;
             return true;
@@ -87,7 +77,7 @@ static void leave(struct file_seat *seat)
 {
     if (seat != NULL && seat->task != 0) {
         file_watch_stop(&seat->watch);
-        (void)change_lock(seat->watch.fd, seat->watch.offset, F_UNLCK);
+        (void)file_watch_change_lock(seat->watch.fd, seat->watch.offset, F_UNLCK);
         seat->task = 0;
     }
 }
@@ -95,6 +85,16 @@ static void leave(struct file_seat *seat)
 void file_seats_leave(struct file_seats *seats, uint64_t task)
 {
     leave(find(seats, task + 1));
+}
+
+bool file_seats_are_used(const struct file_seats *seats)
+{
+    for (size_t i = 0; i < WATCHES_MAX; i++) {
+        if (seats->all[i].task != 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void file_seats_finish(struct file_seats *seats)

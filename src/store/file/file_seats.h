@@ -35,7 +35,10 @@ bool file_seats_watch(struct file_seats *seats, uint64_t task);
 /* Gives up the task's seat or its wait for one, if there is any. */
 void file_seats_leave(struct file_seats *seats, uint64_t task);
 
-/* The same for all tasks. */
+/* True if any task has a seat or waits for one. */
+bool file_seats_are_used(const struct file_seats *seats);
+
+/* Gives up all seats, and all waits for one. */
 void file_seats_finish(struct file_seats *seats);
 
 #endif

@@ -6,6 +6,7 @@
 #include "store/file/file_database.h"
 #include "store/file/file_life.h"
 #include "store/file/file_path.h"
+#include "store/file/file_ticket.h"
 #include "store/reply_queue.h"
 #include "store/store.h"
 
@@ -14,6 +15,7 @@ struct file_store {
     struct waker waker;
     struct file_database *database;
     struct file_life *life;     /* NULL: there was no memory for it */
+    struct file_ticket ticket;  /* from when a task finds no seat until none waits */
     int life_fd;                /* for commands; -1: there is none */
     char path[PATH_SHOWN_SIZE]; /* escaped, for sentences */
     struct store_request pending[REPLY_QUEUE_CAPACITY];
@@ -35,6 +37,9 @@ bool file_refuse(struct file_store *file, const struct store_request *pending);
 
 /* Answers one read. False as for file_write. */
 bool file_read(struct file_store *file, const struct store_request *pending);
+
+/* The task does not wait any more: gives up its seat, and after the last one the ticket. */
+void file_stop_waiting(struct file_store *file, uint64_t tag);
 
 /* Replies that a request did not go well. */
 void file_reply_error(struct file_store *file, const struct store_request *pending,

@@ -158,16 +158,37 @@ static void file_let_go(struct file_store *file, const struct store_request *pen
     }
 }
 
-/* A waiter needs a seat from its first refusal until it has the lock. */
-static void update_seat(struct file_store *file, const struct store_request *pending,
-                        struct outcome *outcome)
+void file_stop_waiting(struct file_store *file, uint64_t tag)
 {
-    if (outcome->kind == OUTCOME_APPLIED) {
-        file_life_leave_seat(file->life, pending->tag);
-    } else if (pending->ask->waiter_limit > 0) {
-        outcome->record.crowded = !file_life_take_seat(
-            file->life, pending->tag, pending->name, pending->ask->waiter_limit,
-            file->store.changed, file->store.changed_user);
+    file_life_leave_seat(file->life, tag);
+    if (!file_life_uses_seats(file->life)) {
+        file_ticket_return(&file->ticket);
+    }
+}
+
+/* A waiter needs a seat or a ticket from its first refusal until it has the lock. Without either
+ * its request fails, which is true of one that was not applied. */
+static void update_wait(struct file_store *file, const struct store_request *pending,
+                        struct store_reply *reply)
+{
+    const struct request *ask = pending->ask;
+
+    if (reply->outcome.kind == OUTCOME_APPLIED) {
+        file_stop_waiting(file, pending->tag);
+    } else if (ask->waiter_limit > 0) {
+        reply->outcome.record.crowded =
+            !file_life_take_seat(file->life, pending->tag, pending->name, ask->waiter_limit,
+                                 file->store.changed, file->store.changed_user);
+    }
+    if (reply->outcome.record.crowded && ask->polls_often &&
+        !file_ticket_take(&file->ticket, file_database_path(file->database))) {
+        reply->outcome = (struct outcome){.kind = OUTCOME_FAILED, .status = DDBLOCK_CROWDED};
+        (void)snprintf(
+            reply->message, sizeof(reply->message),
+            "\"%s\": too many processes are waiting in this lock file (the limit is about "
+            "%d); start fewer at a time",
+            file->path, TICKETS);
+        text_trim_utf8(reply->message);
     }
 }
 
@@ -206,10 +227,10 @@ bool file_write(struct file_store *file, const struct store_request *pending, si
             struct store_reply *reply = reply_queue_add(&file->replies, pending[i].tag);
 
             *reply = file->written[i];
-            update_seat(file, &pending[i], &reply->outcome);
             if (reply->outcome.kind == OUTCOME_FAILED) {
                 (void)snprintf(reply->message, sizeof(reply->message), TRANSITION_FAILED);
             }
+            update_wait(file, &pending[i], reply);
         }
         return true;
     }
@@ -259,7 +280,7 @@ bool file_refuse(struct file_store *file, const struct store_request *pending)
     }
     reply = reply_queue_add(&file->replies, pending->tag);
     reply->outcome = outcome;
-    update_seat(file, pending, &reply->outcome);
+    update_wait(file, pending, reply);
     store_reply_data(reply, &extra.data);
     return true;
 }
@@ -289,7 +310,7 @@ bool file_read(struct file_store *file, const struct store_request *pending)
         reply->outcome.kind = OUTCOME_FOUND;
     } else {
         transition_apply(pending->ask, pending->owner, &record, &reply->outcome);
-        update_seat(file, pending, &reply->outcome);
+        update_wait(file, pending, reply);
         store_reply_data(reply, &extra.data);
     }
     return true;

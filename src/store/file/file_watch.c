@@ -6,6 +6,7 @@
  * after the other, until the next holder has the slot and the rest sleep on. */
 #include "store/file/file_watch.h"
 
+#include <errno.h>
 #include <unistd.h>
 
 #include "base/thread.h"
@@ -13,6 +14,23 @@
 void file_watches_init(struct file_watches *watches)
 {
     *watches = (struct file_watches){.fd = -1};
+}
+
+bool file_watch_change_lock(int fd, off_t offset, short type)
+{
+    struct flock lock = {.l_type = type, .l_whence = SEEK_SET, .l_start = offset, .l_len = 1};
+
+    return fcntl(fd, F_OFD_SETLK, &lock) == 0 || errno != EAGAIN;
+}
+
+/* Closing alone would leave the locks to a forked child: they last until the last close of the open
+ * file description (fcntl(2)). */
+void file_watch_close(int fd)
+{
+    struct flock all = {.l_type = F_UNLCK, .l_whence = SEEK_SET};
+
+    (void)fcntl(fd, F_OFD_SETLK, &all);
+    (void)close(fd);
 }
 
 static void *wait_for_lock(void *argument)
@@ -70,12 +88,7 @@ void file_watches_finish(struct file_watches *watches)
         file_watch_stop(&watches->all[i]);
     }
     if (watches->fd >= 0) {
-        /* A cancelled thread may have had the turn. Closing would leave it to a forked child: such
-         * locks last until the last close of the open file description (fcntl(2)). */
-        struct flock all = {.l_type = F_UNLCK, .l_whence = SEEK_SET};
-
-        (void)fcntl(watches->fd, F_OFD_SETLK, &all);
-        (void)close(watches->fd);
+        file_watch_close(watches->fd); /* a cancelled thread may have had the turn */
     }
 }
 

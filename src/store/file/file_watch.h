@@ -11,6 +11,13 @@
 /* More locks that are waited for in one process are looked at from time to time. */
 enum { WATCHES_MAX = 8 };
 
+/* Locks or unlocks one byte without waiting. False only if another waiter has it, which gives
+ * EAGAIN: fcntl(2), F_OFD_SETLK. After any other error the waiter goes on as if it had the byte. */
+bool file_watch_change_lock(int fd, off_t offset, short type);
+
+/* Gives up all locks of the descriptor, and closes it. */
+void file_watch_close(int fd);
+
 struct file_watch {
     pthread_t thread;
     bool started;      /* and not joined yet */

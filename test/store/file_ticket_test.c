@@ -1,0 +1,154 @@
+/* file_ticket_test.c - more waiters than a lock file takes. The test locks the seats and tickets
+ * itself, in place of thousands of processes; "scripts/bench waiters" starts real ones. */
+#include "support/testing.h"
+
+#include <fcntl.h>
+#include <limits.h>
+#include <poll.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include "ddblock/ddblock.h"
+#include "store/file/file_log.h"
+#include "store/file/file_ticket.h"
+#include "support/folder.h"
+
+enum { SEATS_BEGIN = 256 * 1024, WAIT_MS = 200 };
+
+static ddblock_store *store;
+static ddblock_client *holder;
+static ddblock_lock *held;
+static int seats;
+static int tickets;
+
+/* A length of 0 reaches to the end. */
+static void lock_range(int fd, short type, off_t start, off_t length)
+{
+    struct flock lock = {.l_type = type, .l_whence = SEEK_SET, .l_start = start, .l_len = length};
+
+    assert_int_equal(fcntl(fd, F_OFD_SETLK, &lock), 0);
+}
+
+static bool has_ticket(void)
+{
+    struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
+
+    assert_int_equal(fcntl(tickets, F_OFD_GETLK, &lock), 0);
+    return lock.l_type != F_UNLCK;
+}
+
+static void await_ticket(bool taken)
+{
+    for (int ms = 0; has_ticket() != taken; ms++) {
+        assert_true(ms < 60000);
+        (void)poll(NULL, 0, 1);
+    }
+}
+
+static ddblock_client *open_client(int64_t lease_ms)
+{
+    ddblock_client_options options;
+    ddblock_client *client = NULL;
+
+    ddblock_client_options_init(&options);
+    options.lease_duration_ms = lease_ms;
+    assert_int_equal(ddblock_client_open(store, &options, &client, NULL), DDBLOCK_OK);
+    return client;
+}
+
+/* Each acquisition has its own client, so that none queues behind another. */
+static ddblock_lock *start(const char *name, int64_t lease_ms, int64_t wait_ms)
+{
+    ddblock_client *client = open_client(lease_ms);
+    ddblock_id id = ddblock_id_string(name);
+    ddblock_acquire_options options;
+    ddblock_lock *lock = NULL;
+
+    ddblock_acquire_options_init(&options);
+    options.wait_ms = wait_ms;
+    assert_int_equal(ddblock_acquire_start(client, &id, &options, &lock, NULL), DDBLOCK_OK);
+    ddblock_client_close(client);
+    return lock;
+}
+
+static ddblock_status finish(ddblock_lock *lock, ddblock_error *error)
+{
+    ddblock_status status = ddblock_acquire_wait(lock, 60000, error);
+
+    (void)ddblock_release(lock, NULL);
+    return status;
+}
+
+/* The lock "a" is held, and all seats are taken. */
+static int set_up(void **state)
+{
+    ddblock_id id = ddblock_id_string("a");
+    ddblock_file_options options;
+    char life[PATH_MAX];
+
+    assert_int_equal(folder_set_up(state), 0);
+    ddblock_file_options_init(&options);
+    options.path = ((struct folder *)*state)->file;
+    assert_int_equal(ddblock_store_open_file(&options, &store, NULL), DDBLOCK_OK);
+    holder = open_client(600000);
+    assert_int_equal(ddblock_acquire(holder, &id, NULL, &held, NULL), DDBLOCK_OK);
+    (void)snprintf(life, sizeof(life), "%s-life", options.path);
+    seats = open(life, O_RDWR);
+    tickets = file_log_open(options.path);
+    lock_range(seats, F_WRLCK, SEATS_BEGIN, 0);
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    assert_int_equal(ddblock_release(held, NULL), DDBLOCK_OK);
+    ddblock_client_close(holder);
+    ddblock_store_close(store);
+    (void)close(seats);
+    (void)close(tickets);
+    return folder_tear_down(state);
+}
+
+TEST_WITH(a_waiter_too_many_is_refused_with_the_reason, set_up, tear_down)
+{
+    ddblock_error error = {0};
+
+    lock_range(tickets, F_WRLCK, 0, TICKETS);
+    assert_int_equal(finish(start("a", 10000, DDBLOCK_FOREVER), &error), DDBLOCK_CROWDED);
+    assert_non_null(strstr(error.message, "too many processes are waiting in this lock file (the "
+                                          "limit is about 4096); start fewer at a time"));
+}
+
+TEST_WITH(only_waiters_that_burden_the_file_need_a_ticket, set_up, tear_down)
+{
+    lock_range(tickets, F_WRLCK, 0, TICKETS);
+    assert_int_equal(finish(start("free", 10000, DDBLOCK_FOREVER), NULL), DDBLOCK_OK);
+    assert_int_equal(finish(start("a", 10000, 0), NULL), DDBLOCK_NOT_ACQUIRED);
+    assert_int_equal(finish(start("a", 40000, WAIT_MS), NULL), DDBLOCK_NOT_ACQUIRED);
+    lock_range(seats, F_UNLCK, SEATS_BEGIN, 0);
+    assert_int_equal(finish(start("a", 10000, WAIT_MS), NULL), DDBLOCK_NOT_ACQUIRED);
+}
+
+TEST_WITH(a_waiter_finds_one_of_the_tickets_that_are_left, set_up, tear_down)
+{
+    ddblock_lock *waiter;
+
+    lock_range(tickets, F_WRLCK, 0, 3000);
+    waiter = start("a", 10000, DDBLOCK_FOREVER);
+    await_ticket(true);
+    assert_int_equal(ddblock_release(held, NULL), DDBLOCK_OK);
+    held = waiter;
+    assert_int_equal(ddblock_acquire_wait(waiter, 60000, NULL), DDBLOCK_OK);
+    assert_false(has_ticket());
+}
+
+TEST_WITH(a_store_keeps_its_ticket_until_its_last_wait_ends, set_up, tear_down)
+{
+    ddblock_lock *first = start("a", 10000, DDBLOCK_FOREVER);
+
+    await_ticket(true);
+    assert_int_equal(finish(start("free", 10000, 0), NULL), DDBLOCK_OK);
+    assert_true(has_ticket());
+    (void)ddblock_release(first, NULL);
+    await_ticket(false);
+}
