@@ -66,7 +66,10 @@ has_seats() {
 @test "a waiter gets the lock although all those ahead are stopped" {
     start_holder
     start_waiters 9
-    kill -STOP "${waiters[@]:0:8}"
+    for waiter in "${waiters[@]:0:8}"; do
+        kill -STOP "$waiter"
+        wait_until is_stopped "$waiter"
+    done
     kill -TERM "$holder_pid"
     expect_ends 0 8
     kill -CONT "${waiters[@]}"

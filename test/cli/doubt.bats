@@ -215,10 +215,6 @@ err_has() {
     [[ $(cat "$BATS_TEST_TMPDIR/err") == *"is about to be lost"* ]]
 }
 
-is_stopped() {
-    grep -q '^State:.T' "/proc/$1/status"
-}
-
 @test "the command stays stopped after a suspend until the network is back, and signals wait" {
     start_sleeper
     proxy on UpdateItem 1+ reset

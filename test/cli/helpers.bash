@@ -74,6 +74,11 @@ wait_until() {
     return 1
 }
 
+# Each thread stops by itself, some time after the signal.
+is_stopped() {
+    [ -e "/proc/$1" ] && ! grep -q '^State:.[^T]' "/proc/$1"/task/*/status
+}
+
 # A zombie is dead too.
 is_dead() {
     ! grep -q '^State:.[^Z]' "/proc/$1/status" 2>/dev/null
