@@ -118,8 +118,9 @@ headlines() {
     row_beside 'from a release to the next holder, after a short wait' next 2 2 s 1000
     row_beside '… after a long wait' next-long 2 2 s 1000
     row_beside 'memory with one lock' heartbeats-1 3 0 MiB
-    row_beside "… with $1" "heartbeats-$1" 3 0 MiB
-    row_beside "of these, lost within 15 s" "heartbeats-$1" 5 0
+    row_beside "$1 locks: memory" "heartbeats-$1" 3 0 MiB
+    row_beside '… not acquired' "heartbeats-$1" 6 0
+    row_beside '… lost within 15 s' "heartbeats-$1" 5 0
 }
 
 find_clients() {
