@@ -343,11 +343,11 @@ static void judge(const struct step *step, const struct record *record)
     struct machine *machine = step->machine;
     const struct guid_sent *own = guid_set_find(&machine->mine, &record->guid);
 
-    room_keep_seen(machine, record);
     /* With another token it is a late request of ours that was carried out after somebody else had
      * the lock. */
     if (own == NULL || record->kind != RECORD_FAIL_OPEN || record->token != machine->token ||
         record_is_released(record)) {
+        room_keep_seen(machine, record);
         hold_lose(step, hold_loss(machine, record));
     } else {
         renewed(step, own); /* our own write, dated from the attempt that carried it */

@@ -334,7 +334,8 @@ ddblock_status lock_guid(struct ddblock_lock *lock, unsigned char ret_guid[DDBLO
     (void)pthread_mutex_lock(&lock->engine->mutex);
     if ((lock->state == DDBLOCK_STATE_HELD || lock->state == DDBLOCK_STATE_AT_RISK) &&
         !lock->releasing) {
-        /* The oldest is the one whose write was confirmed. */
+        /* The oldest is the one whose write was confirmed. ThreadSanitizer would not see a memcpy
+         * here, which the compiler inlines. */
         *(struct guid *)ret_guid = lock->machine.mine.entries[0].guid;
         status = DDBLOCK_OK;
     }

@@ -60,3 +60,29 @@ TEST_WITH(a_holder_does_not_take_its_own_write_for_another_holder, still_set_up,
     assert_int_equal(lock_holder(lock, &info), DDBLOCK_PENDING);
     assert_int_equal(release(f, lock), DDBLOCK_OK);
 }
+
+TEST_WITH(a_lock_that_settles_remembers_its_previous_holder, still_set_up, still_tear_down)
+{
+    struct still *f = *state;
+    struct ddblock_lock *lock;
+    ddblock_info previous;
+
+    f->client->config.settle = duration_from_ms(LEASE_MS);
+    f->fake.record = (struct record){.kind = RECORD_FAIL_OPEN,
+                                     .guid = foreign_guid_from(&(struct guid){{9}}),
+                                     .token = 7,
+                                     .lease_ms = LEASE_MS,
+                                     .owner = "alice",
+                                     .abandoned = true};
+    lock = start(f);
+    carry_out_all(f);
+    send_heartbeat(f);
+    f->fake.record.guid = foreign_guid_from(&f->fake.sent[0].ask.fresh);
+    while (lock_wait(lock, 0, NULL) == DDBLOCK_PENDING) {
+        carry_out_all(f);
+        fake_host_pass_ms(&f->host, 10);
+    }
+    assert_int_equal(lock_origin(lock, &previous), DDBLOCK_ORIGIN_TAKEN_OVER);
+    assert_string_equal(previous.owner, "alice");
+    assert_int_equal(release(f, lock), DDBLOCK_OK);
+}

@@ -158,3 +158,17 @@ TEST(a_holder_without_room_repeats_a_guid_and_keeps_its_lock)
                      "[ 607] A  tick -> RENEW A3 of A2\n"
                      "[ 607] A  applied, holds until 1606\n");
 }
+
+TEST(a_holder_without_room_notices_that_its_lock_was_taken)
+{
+    struct world w = world_open();
+
+    w.no_room = true;
+    world_acquire(&w, A, PATIENCE_ATTEMPTS(0));
+    world_run(&w, 100);
+    world_put(&w, world_record("other", 2, 1000));
+    world_run(&w, 200);
+
+    assert_int_equal(w.actors[A].machine.loss, LOSS_TAKEN);
+    assert_null(w.actors[A].machine.room);
+}
