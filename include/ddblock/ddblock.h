@@ -85,7 +85,7 @@ typedef enum ddblock_class {
     X(FORKED, 16, BUG, "the object belongs to the parent process")                                 \
     X(INTERNAL, 17, BUG, "a fault of ddblock itself")                                              \
     X(DONE, 18, STOP, "this run is already done")                                                  \
-    X(CROWDED, 19, FIX, "too many processes are waiting in the lock file")
+    X(CROWDED, 19, RETRY, "too many processes are waiting in the lock file")
 
 typedef enum ddblock_status {
 #define DDBLOCK_STATUS_ENUM(name, number, class_, text) DDBLOCK_##name = number,

@@ -47,8 +47,9 @@ struct record {
     bool guarded;   /* fail-open: processes work under the lock that keep it, whatever its lease
                        says */
     bool crowded;   /* fail-open: many others wait for it, and the store will report our turn */
-    int stopped_pid; /* fail-open: the holder's, if it is stopped; 0: it is not, or nobody has
-                        looked */
+    bool turned_away; /* too many others wait in the store: we must not */
+    int stopped_pid;  /* fail-open: the holder's, if it is stopped; 0: it is not, or nobody has
+                         looked */
     /* Of a bad one or a stranger: a sentence's end, "its leaseDurationMs is …"; of one that is
      * absent with all others: why, a sentence. Static. */
     const char *defect;

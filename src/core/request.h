@@ -53,7 +53,7 @@ struct request {
                                   what the program relies on, whatever becomes of itself */
     bool data;                 /* ACQUIRE, TAKE_OVER, RENEW: writes the program's data as well */
     bool urgent;               /* of a lock that is or was held: goes before all others */
-    bool polls_often;          /* its waiter looks at the lock more than once a second */
+    bool may_be_turned_away;   /* its waiter counts towards the store's limit, if there is one */
     uint8_t waiter_limit; /* how many may hold the lock, if a refusal leads to a wait that the store
                              may cut short; else 0 */
 };

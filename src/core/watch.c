@@ -318,6 +318,8 @@ void watch_item(const struct step *step, const struct record *record)
         watch_used_up(step);
     } else if (free) {
         watch_free(step);
+    } else if (record->turned_away && !record->abandoned) {
+        acquire_give_up(step, DDBLOCK_CROWDED);
     } else if (closed) {
         watch_closed(step);
     } else {

@@ -124,6 +124,11 @@ void explain_not_acquired(ddblock_error *error, ddblock_status status,
                          seen->defect != NULL ? seen->defect
                                               : "its fencing token cannot be increased");
         break;
+    case DDBLOCK_CROWDED:
+        (void)status_set(error, status,
+                         "too many processes are waiting in this lock file (the limit is about "
+                         "4,000); start fewer at a time");
+        break;
     case DDBLOCK_CANCELLED:
         (void)status_set(error, status, "the acquisition was cancelled");
         break;

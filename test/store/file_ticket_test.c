@@ -116,10 +116,10 @@ TEST_WITH(a_waiter_too_many_is_refused_with_the_reason, set_up, tear_down)
     lock_range(tickets, F_WRLCK, 0, TICKETS);
     assert_int_equal(finish(start("a", 10000, DDBLOCK_FOREVER), &error), DDBLOCK_CROWDED);
     assert_non_null(strstr(error.message, "too many processes are waiting in this lock file (the "
-                                          "limit is about 4096); start fewer at a time"));
+                                          "limit is about 4,000); start fewer at a time"));
 }
 
-TEST_WITH(only_waiters_that_burden_the_file_need_a_ticket, set_up, tear_down)
+TEST_WITH(no_ticket_is_needed_without_a_wait_with_a_long_period_or_with_a_seat, set_up, tear_down)
 {
     lock_range(tickets, F_WRLCK, 0, TICKETS);
     assert_int_equal(finish(start("free", 10000, DDBLOCK_FOREVER), NULL), DDBLOCK_OK);
@@ -127,6 +127,51 @@ TEST_WITH(only_waiters_that_burden_the_file_need_a_ticket, set_up, tear_down)
     assert_int_equal(finish(start("a", 40000, WAIT_MS), NULL), DDBLOCK_NOT_ACQUIRED);
     lock_range(seats, F_UNLCK, SEATS_BEGIN, 0);
     assert_int_equal(finish(start("a", 10000, WAIT_MS), NULL), DDBLOCK_NOT_ACQUIRED);
+}
+
+TEST_WITH(a_run_that_is_done_is_not_refused, set_up, tear_down)
+{
+    ddblock_client *client = open_client(10000);
+    ddblock_id id = ddblock_id_string("job");
+    ddblock_acquire_options options;
+    ddblock_lock *lock = NULL;
+
+    ddblock_acquire_options_init(&options);
+    options.once_per_ms = 3600000;
+    options.wait_ms = DDBLOCK_FOREVER;
+    lock_range(tickets, F_WRLCK, 0, TICKETS);
+    assert_int_equal(ddblock_acquire(client, &id, &options, &lock, NULL), DDBLOCK_OK);
+    assert_int_equal(ddblock_release_done(lock, NULL), DDBLOCK_OK);
+    assert_int_equal(ddblock_acquire(client, &id, &options, &lock, NULL), DDBLOCK_DONE);
+    ddblock_client_close(client);
+}
+
+TEST_WITH(a_fail_closed_waiter_is_refused_by_its_own_period, set_up, tear_down)
+{
+    ddblock_id id = ddblock_id_string("closed");
+    ddblock_client_options options;
+    ddblock_acquire_options terms;
+    ddblock_client *slow = NULL;
+    ddblock_client *fast = NULL;
+    ddblock_lock *lock = NULL;
+    ddblock_lock *none = NULL;
+
+    ddblock_client_options_init(&options);
+    options.kind = DDBLOCK_FAIL_CLOSED;
+    assert_int_equal(ddblock_client_open(store, &options, &slow, NULL), DDBLOCK_OK);
+    options.acquire_period_ms = 999;
+    assert_int_equal(ddblock_client_open(store, &options, &fast, NULL), DDBLOCK_OK);
+    ddblock_acquire_options_init(&terms);
+    terms.wait_ms = WAIT_MS;
+    lock_range(tickets, F_WRLCK, 0, TICKETS);
+    assert_int_equal(ddblock_acquire(fast, &id, &terms, &lock, NULL), DDBLOCK_OK);
+    assert_int_equal(ddblock_acquire(slow, &id, &terms, &none, NULL), DDBLOCK_NOT_ACQUIRED);
+    assert_int_equal(ddblock_release(lock, NULL), DDBLOCK_OK);
+    assert_int_equal(ddblock_acquire(slow, &id, &terms, &lock, NULL), DDBLOCK_OK);
+    assert_int_equal(ddblock_acquire(fast, &id, &terms, &none, NULL), DDBLOCK_CROWDED);
+    assert_int_equal(ddblock_release(lock, NULL), DDBLOCK_OK);
+    ddblock_client_close(slow);
+    ddblock_client_close(fast);
 }
 
 TEST_WITH(a_waiter_finds_one_of_the_tickets_that_are_left, set_up, tear_down)
@@ -145,10 +190,15 @@ TEST_WITH(a_waiter_finds_one_of_the_tickets_that_are_left, set_up, tear_down)
 TEST_WITH(a_store_keeps_its_ticket_until_its_last_wait_ends, set_up, tear_down)
 {
     ddblock_lock *first = start("a", 10000, DDBLOCK_FOREVER);
+    ddblock_lock *second = start("a", 10000, DDBLOCK_FOREVER);
+    ddblock_info info;
 
-    await_ticket(true);
+    while (ddblock_lock_holder(second, &info) != DDBLOCK_OK) {
+        (void)poll(NULL, 0, 1);
+    }
+    (void)ddblock_release(first, NULL);
     assert_int_equal(finish(start("free", 10000, 0), NULL), DDBLOCK_OK);
     assert_true(has_ticket());
-    (void)ddblock_release(first, NULL);
+    (void)ddblock_release(second, NULL);
     await_ticket(false);
 }

@@ -190,6 +190,24 @@ TEST(a_poll_period_that_was_set_applies_in_a_crowd_too)
     assert_int_equal(requests_until(&w, 1000), 10);
 }
 
+TEST(a_waiter_that_is_turned_away_still_takes_an_abandoned_lock)
+{
+    struct world w = world_open();
+    struct record holder = world_record("other", 4, 3000);
+
+    holder.turned_away = true;
+    world_put(&w, holder);
+    world_acquire(&w, A, PATIENCE_FOREVER);
+    world_run(&w, 0);
+    holder.abandoned = true;
+    world_put(&w, holder);
+    world_acquire(&w, B, PATIENCE_FOREVER);
+    world_run(&w, 0);
+
+    assert_int_equal(w.actors[A].machine.result, DDBLOCK_CROWDED);
+    assert_int_equal(w.actors[B].machine.token, 5);
+}
+
 TEST(a_poll_period_that_was_set_does_not_grow)
 {
     struct world w = world_open();

@@ -166,29 +166,21 @@ void file_stop_waiting(struct file_store *file, uint64_t tag)
     }
 }
 
-/* A waiter needs a seat or a ticket from its first refusal until it has the lock. Without either
- * its request fails, which is true of one that was not applied. */
+/* A waiter needs a seat or a ticket from its first refusal until it has the lock. */
 static void update_wait(struct file_store *file, const struct store_request *pending,
-                        struct store_reply *reply)
+                        struct outcome *outcome)
 {
     const struct request *ask = pending->ask;
+    struct record *record = &outcome->record;
 
-    if (reply->outcome.kind == OUTCOME_APPLIED) {
+    if (outcome->kind == OUTCOME_APPLIED) {
         file_stop_waiting(file, pending->tag);
     } else if (ask->waiter_limit > 0) {
-        reply->outcome.record.crowded =
+        record->crowded =
             !file_life_take_seat(file->life, pending->tag, pending->name, ask->waiter_limit,
                                  file->store.changed, file->store.changed_user);
-    }
-    if (reply->outcome.record.crowded && ask->polls_often &&
-        !file_ticket_take(&file->ticket, file_database_path(file->database))) {
-        reply->outcome = (struct outcome){.kind = OUTCOME_FAILED, .status = DDBLOCK_CROWDED};
-        (void)snprintf(
-            reply->message, sizeof(reply->message),
-            "\"%s\": too many processes are waiting in this lock file (the limit is about "
-            "%d); start fewer at a time",
-            file->path, TICKETS);
-        text_trim_utf8(reply->message);
+        record->turned_away = record->crowded && ask->may_be_turned_away &&
+                              !file_ticket_take(&file->ticket, file_database_path(file->database));
     }
 }
 
@@ -227,10 +219,10 @@ bool file_write(struct file_store *file, const struct store_request *pending, si
             struct store_reply *reply = reply_queue_add(&file->replies, pending[i].tag);
 
             *reply = file->written[i];
+            update_wait(file, &pending[i], &reply->outcome);
             if (reply->outcome.kind == OUTCOME_FAILED) {
                 (void)snprintf(reply->message, sizeof(reply->message), TRANSITION_FAILED);
             }
-            update_wait(file, &pending[i], reply);
         }
         return true;
     }
@@ -280,7 +272,7 @@ bool file_refuse(struct file_store *file, const struct store_request *pending)
     }
     reply = reply_queue_add(&file->replies, pending->tag);
     reply->outcome = outcome;
-    update_wait(file, pending, reply);
+    update_wait(file, pending, &reply->outcome);
     store_reply_data(reply, &extra.data);
     return true;
 }
@@ -310,7 +302,7 @@ bool file_read(struct file_store *file, const struct store_request *pending)
         reply->outcome.kind = OUTCOME_FOUND;
     } else {
         transition_apply(pending->ask, pending->owner, &record, &reply->outcome);
-        update_wait(file, pending, reply);
+        update_wait(file, pending, &reply->outcome);
         store_reply_data(reply, &extra.data);
     }
     return true;
