@@ -98,8 +98,13 @@ void lock_remember(struct ddblock_lock *lock, enum notice notice, struct instant
 /* The machine has left one slot for another: keeps what it has seen of each. */
 void lock_change_slot(struct ddblock_lock *lock);
 
-/* Makes a handle and all that it needs later, so that nothing fails once it runs. It is in no
- * client yet: its machine may still be made another one. */
+/* lock_log.c, for the same thread and without the mutex: they call the application's function. */
+void lock_log_notice(const struct ddblock_lock *lock, const struct effects *effects,
+                     const ddblock_error *cause);
+void lock_log_trouble(struct ddblock_lock *lock);
+
+/* Makes a handle and all that its acquisition needs, so that nothing fails once it runs. It is in
+ * no client yet: its machine may still be made another one. */
 ddblock_status lock_create(struct ddblock_client *client, const ddblock_id *id,
                            const struct machine_patience *patience, struct ddblock_lock **ret_lock,
                            ddblock_error *error);
