@@ -161,6 +161,7 @@ static struct machine_grant unpack(struct cursor *cursor, struct boot_id *boot)
         grant.run.asked_unix_ms = (int64_t)take_number(cursor, 8);
         grant.run.period_ms = (int64_t)take_number(cursor, 8);
         grant.run.slot = (int64_t)take_number(cursor, 8);
+        cursor->failed = cursor->failed || !run_is_wanted(&grant.run);
     }
     return grant;
 }
