@@ -3,7 +3,9 @@
 
 #include <arpa/inet.h>
 #include <assert.h>
+#include <errno.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
@@ -192,12 +194,24 @@ static void *connection_run(void *user)
     return NULL;
 }
 
+/* Returns the next connection, or -1 once the listener is shut down. It waits in poll(), because a
+ * waiting accept() needs a free descriptor at once, and a test may have lowered RLIMIT_NOFILE. */
+static int next_connection(int listener)
+{
+    int fd;
+
+    (void)poll(&(struct pollfd){.fd = listener, .events = POLLIN}, 1, -1);
+    fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
+    assert(fd >= 0 || errno == EINVAL);
+    return fd;
+}
+
 static void *server_run(void *user)
 {
     struct http_server *server = user;
 
     for (;;) {
-        int fd = accept4(server->listener, NULL, NULL, SOCK_CLOEXEC);
+        int fd = next_connection(server->listener);
         struct connection *connection;
 
         if (fd < 0) {
