@@ -93,6 +93,23 @@ TEST_WITH(a_failure_without_words_is_told_by_its_status, still_set_up, still_tea
     (void)release(f, lock);
 }
 
+TEST_WITH(a_failure_is_not_blamed_after_a_renewal, still_set_up, still_tear_down)
+{
+    struct still *f = *state;
+    struct ddblock_lock *lock = acquire(f);
+    ddblock_error error = {0};
+
+    fake_host_pass_ms(&f->host, 5000);
+    turn(f);
+    fake_store_lose(&f->fake, 0);
+    turn(f);
+    fake_host_pass_ms(&f->host, 1500);
+    carry_out_all(f);
+    assert_int_equal(client_release_all(f->client, 0, &error), DDBLOCK_PENDING);
+    assert_non_null(strstr(error.message, "time ran out before the store answered"));
+    (void)release(f, lock);
+}
+
 /* An event that has not been pulled stays, when one beside it is outdated. */
 TEST_WITH(what_is_outdated_is_not_told, still_set_up, still_tear_down)
 {

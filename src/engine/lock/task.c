@@ -128,12 +128,15 @@ static bool has_failed(const struct store_reply *reply)
            (reply->outcome.kind == OUTCOME_FAILED || reply->outcome.kind == OUTCOME_IN_DOUBT);
 }
 
+/* A renewal clears the message, so that it is not blamed for trouble that comes hours later. */
 static void keep_failure(struct ddblock_lock *lock, const struct store_reply *reply)
 {
-    if (has_failed(reply)) {
+    bool recovered = lock->machine.state == STATE_HELD && lock->machine.failures == 0;
+
+    if (has_failed(reply) || (recovered && lock->failure != NULL)) {
         (void)pthread_mutex_lock(&lock->engine->mutex);
         free(lock->failure);
-        lock->failure = strdup(reply->message);
+        lock->failure = has_failed(reply) ? strdup(reply->message) : NULL;
         (void)pthread_mutex_unlock(&lock->engine->mutex);
     }
 }
