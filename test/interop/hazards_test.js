@@ -91,8 +91,11 @@ hazard("D4: lockAcquiredTimeUnixMs is written anew with each write of ours", asy
     const acquired = await time();
     assert.ok(acquired >= begun - 5, "at the acquisition");
     expectOurs(await sides.readItem(where, lock), {}, LEASE_MS, 5);
-    await sides.sleep(1000);
-    const renewed = await time();
+    let renewed = acquired;
+    for (const end = Date.now() + START_MS; renewed === acquired && Date.now() < end; await sides.sleep(100))
+    {
+        renewed = await time();
+    }
     assert.ok(renewed > acquired, "at a heartbeat");
     await holder.release();
     assert.ok(await time() > renewed - 5, "at the release");

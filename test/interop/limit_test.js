@@ -14,13 +14,6 @@ const POLL_MS = 1000;
 const NOISE_MS = 1000;
 const START_MS = 120000; /* for eight processes to start where the machine is busy */
 
-/* What ours has told of an event of that name: an object, or undefined. */
-function told(side, event)
-{
-    return side.said.split("\n").filter(line => line.startsWith("{")).map(line => JSON.parse(line))
-        .find(line => line.event === event);
-}
-
 /* Client 0 is of the package, client 1 knows of no limit. */
 function begin(where, lock, client)
 {
@@ -34,6 +27,13 @@ function begin(where, lock, client)
         ...(client === 1 ? [] : ["--limit", String(LIMIT)])]);
 }
 
+/* Returns the time of the release. */
+async function release(side)
+{
+    await side.release();
+    return side.told ? Date.parse((await side.told("released")).time) : Date.now();
+}
+
 async function play(where, t)
 {
     const lock = sides.name({ S: `limited ${Math.random()}` });
@@ -41,29 +41,32 @@ async function play(where, t)
     const clients = [];
     const waits = [];
     let wake = () => {};
+    let failure = null;
 
     function start(client)
     {
         const side = begin(where, lock, client);
         clients[client] = side;
-        side.held.then(() =>
+        side.held.then(async () =>
         {
-            const event = client === 0 ? {} : told(side, "acquired");
+            const event = client === 0 ? {} : await side.told("acquired");
             const slot = event.slot || 1;
             side.taken = event.time ? Date.parse(event.time) : Date.now();
             assert.ok(!holders.has(slot), `two have slot ${slot}`);
             holders.set(slot, client);
             wake(side);
-        }).catch(error => wake(error));
+        }).catch(error =>
+        {
+            failure ??= error; /* also while nobody waits in next() */
+            wake();
+        });
     }
 
     async function next()
     {
+        assert.ifError(failure);
         const side = await sides.within(START_MS, "a slot", new Promise(resolve => { wake = resolve; }));
-        if (side instanceof Error)
-        {
-            throw side;
-        }
+        assert.ifError(failure);
         return side;
     }
 
@@ -80,14 +83,12 @@ async function play(where, t)
     {
         assert.equal(holders.size, LIMIT);
         const [slot, client] = [...holders][i % LIMIT];
-        const side = clients[client];
-        const following = next();
         holders.delete(slot);
-        await side.release();
-        const free = client === 0 ? Date.now() : Date.parse(told(side, "released").time);
-        waits.push((await following).taken - free);
+        const [following, free] = await Promise.all([next(), release(clients[client])]);
+        waits.push(following.taken - free);
         start(client);
     }
+    assert.ifError(failure);
     t.diagnostic(`free slots were taken after ${waits.join(", ")} ms`);
     assert.ok(Math.max(...waits) <= 1.25 * POLL_MS + NOISE_MS);
     for (const side of clients)

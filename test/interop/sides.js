@@ -6,7 +6,9 @@
  *     has       whether it has the lock, by its own reports
  *     lost()    its report of a loss, or ""
  *     release() a promise that resolves when it was released
- *     kill()    ends the process at once, without a release */
+ *     kill()    ends the process at once, without a release
+ *
+ * With --json-log, told(event) of ours is a promise of the first line about that event. */
 "use strict";
 
 const { spawn, execFile } = require("child_process");
@@ -97,6 +99,22 @@ function ours(where, lock, options)
         side.ended.then(status => reject(new Error(`ours ended with ${status}: ${side.said}`)));
     });
     side.held.catch(() => {}); /* a caller that waits for it sees it */
+    side.told = event => new Promise((resolve, reject) =>
+    {
+        /* It may arrive after the command's output, which has another pipe, and in pieces. */
+        const search = () =>
+        {
+            const found = side.said.split("\n").slice(0, -1).filter(line => line.startsWith("{"))
+                .map(line => JSON.parse(line)).find(line => line.event === event);
+            if (found)
+            {
+                resolve(found);
+            }
+        };
+        search();
+        side.child.stderr.on("data", search);
+        side.ended.then(() => reject(new Error(`ours ended without "${event}": ${side.said}`)));
+    });
     side.lost = () => (/lost|at risk/.test(side.said) ? side.said : "");
     side.release = async () =>
     {
