@@ -120,6 +120,7 @@ EOF
 @test "keys that AWS refuses as expired are refreshed while the lock is held" {
     use_process 3600
     start_ddblock -v --lease 6s --heartbeat 500ms "$LOCK" -- sleep 8
+    wait_until test -e "$BATS_TEST_TMPDIR/asked"
     sleep 6 # keys that were returned a moment ago are not requested again
     touch "$BATS_TEST_TMPDIR/new"
     tell_front expire OLD
@@ -172,19 +173,17 @@ write_key() {
     use_front "{\"OLD\": {\"secret\": \"$SECRET\"}, \"NEW\": {\"secret\": \"$SECRET\"}}"
     unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY
     write_key OLD
-    ddblock run -v "$LOCK" -- sh -c "touch '$HOME/started'; while [ ! -e '$HOME/done' ]; do sleep 0.1; done" \
-        >"$HOME/log" 2>&1 3>&- &
-    job=$!
-    until [ -e "$HOME/started" ]; do sleep 0.05; done
+    # The lease must also last while this test writes the new key, however slow the machine is.
+    start_ddblock -v --lease 40s --heartbeat 500ms "$LOCK" -- \
+        sh -c "while [ ! -e '$HOME/done' ]; do sleep 0.1; done"
+    wait_until err_has "the command runs"
     tell_front expire OLD
-    until [ "$(tell_front refused)" -gt 0 ]; do sleep 0.05; done
-    sleep 2
+    wait_until err_has "a heartbeat failed and is retried: .* have expired"
     write_key NEW
-    before=$(tell_front verified)
-    until [ "$(tell_front verified)" -gt "$before" ] || ! kill -0 "$job"; do sleep 0.05; done
+    wait_until err_has "the store answers again"
     touch "$HOME/done"
-    wait "$job" || { cat "$HOME/log"; false; }
-    output=$(<"$HOME/log")
+    expect_end 0 "$pid"
+    output=$(<"$BATS_TEST_TMPDIR/err")
     [[ $output == *'AWS no longer accepts the keys from the profile "default"; asking for new ones'* ]]
     no_secret_shows
 }

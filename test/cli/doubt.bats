@@ -44,10 +44,6 @@ expect_free() {
     run -0 ddblock run -n "$@" "$LOCK" -- true
 }
 
-err_has() {
-    grep -q -e "$1" "$BATS_TEST_TMPDIR/err"
-}
-
 # watch reports nothing about a run that ended before its first poll.
 run_is_reported() {
     "$DDBLOCK" run "${PLACE[@]}" "$LOCK" -- true && err_has "released"
@@ -197,8 +193,7 @@ run_is_reported() {
 @test "a waiter that rides out an outage says so" {
     start_holder
     local holder=$pid
-    start_ddblock --poll 100ms "$LOCK" -- true
-    sleep 1
+    start_waiter --poll 100ms "$LOCK" -- true
     proxy on GetItem 1+ refuse 500
     wait_until err_has "a read of the lock failed and is retried: "
     proxy clear

@@ -53,9 +53,21 @@ ddblock() {
 # writes in $BATS_TEST_TMPDIR/out and err. A shell lets background jobs ignore SIGINT and
 # SIGQUIT, and bats waits for all that have its descriptor 3.
 start_ddblock() {
+    # The redirections below happen later, so a test could still read what the last run wrote.
+    : >"$BATS_TEST_TMPDIR/out" 2>"$BATS_TEST_TMPDIR/err"
     env --default-signal=INT,QUIT "$DDBLOCK" run "${PLACE[@]}" "$@" \
         >"$BATS_TEST_TMPDIR/out" 2>"$BATS_TEST_TMPDIR/err" 3>&- &
     pid=$!
+}
+
+# start_waiter ARGUMENT…: the same for a lock that is held. Returns once the run waits for it.
+start_waiter() {
+    start_ddblock --verbose "$@"
+    wait_until err_has "waiting for"
+}
+
+err_has() {
+    grep -qs -e "$1" "$BATS_TEST_TMPDIR/err"
 }
 
 # start_holder OPTION…: a background run whose command writes its process id to holder and then
