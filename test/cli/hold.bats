@@ -139,10 +139,11 @@ teardown() {
     local signal
     start_holder
     for signal in INT TERM HUP QUIT; do
-        env --default-signal=INT,QUIT "$DDBLOCK" acquire --hold-file "$HOLD" "${PLACE[@]}" "$LOCK" \
+        : >"$BATS_TEST_TMPDIR/err"
+        env --default-signal=INT,QUIT "$DDBLOCK" acquire -v --hold-file "$HOLD" "${PLACE[@]}" "$LOCK" \
             2>"$BATS_TEST_TMPDIR/err" 3>&- &
         pid=$!
-        sleep 0.3
+        wait_until err_has "waiting for"
         kill -"$signal" "$pid"
         expect_end $((128 + $(kill -l "$signal"))) "$pid"
         [ ! -e "$HOLD" ]
@@ -255,9 +256,9 @@ teardown() {
     start_holder
     sleep 60 3>&- &
     local process=$!
-    acquire --while-pid "$process" "$LOCK" 2>"$BATS_TEST_TMPDIR/err" 3>&- &
+    acquire -v --while-pid "$process" "$LOCK" 2>"$BATS_TEST_TMPDIR/err" 3>&- &
     pid=$!
-    sleep 0.5
+    wait_until err_has "waiting for"
     kill "$process"
     wait "$process" || true
     expect_end 75 "$pid"

@@ -212,8 +212,9 @@ sleep_while_writing() {
     [[ $output == *"read 1"*"held, fails open"*"token         1"* ]]
     # shellcheck disable=SC2016
     start_ddblock --lease 3s --pass-fd "$LOCK" -- bash -c \
-        'bash -c "read -r -u \$DDBLOCK_LOST_FD; echo \$? >\"\$0\"" "$0" & wait' "$BATS_TEST_TMPDIR/told"
+        'bash -c "echo reads; read -r -u \$DDBLOCK_LOST_FD; echo \$? >\"\$0\"" "$0" & wait' "$BATS_TEST_TMPDIR/told"
     holder_pid=$pid
+    wait_until test -s "$BATS_TEST_TMPDIR/out"
     sleep 1
     [ ! -e "$BATS_TEST_TMPDIR/told" ]
     kill -KILL "$pid"

@@ -41,8 +41,7 @@ teardown() {
 
 @test "consul #4439: signals end the wait" {
     start_holder
-    start_ddblock "$LOCK" -- touch "$BATS_TEST_TMPDIR/ran"
-    sleep 0.5
+    start_waiter "$LOCK" -- touch "$BATS_TEST_TMPDIR/ran"
     kill -INT "$pid"
     expect_end 130 "$pid"
     [ ! -e "$BATS_TEST_TMPDIR/ran" ]
@@ -66,8 +65,7 @@ teardown() {
 @test "consul #1006: the next holder starts soon after a release, long before the lease ends" {
     local started
     start_holder --lease 10m
-    start_ddblock --lease 10m --poll 250ms "$LOCK" -- true
-    sleep 0.5
+    start_waiter --lease 10m --poll 250ms "$LOCK" -- true
     started=$SECONDS
     kill -TERM "$holder_pid"
     expect_end 0 "$pid"

@@ -101,9 +101,8 @@ teardown() {
 @test "signals that the caller ignores stay ignored" {
     start_holder
     trap '' HUP
-    start_ddblock "$LOCK" -- sh -c 'kill -HUP $$; exit 3'
+    start_waiter "$LOCK" -- sh -c 'kill -HUP $$; exit 3'
     trap - HUP
-    sleep 0.3
     kill -HUP "$pid"
     sleep 0.3
     kill -TERM "$holder_pid"
@@ -284,8 +283,11 @@ is_json_log() {
     # Other locks are independent, and a background process gets the lock in the end.
     run -0 ddblock run other -- sh -c "$inner"
     [ "$output" = hook ]
-    run -0 ddblock run "$LOCK" -- sh -c "${inner/1s/20s} >'$BATS_TEST_TMPDIR/next' 2>&1 3>&- & sleep 0.5"
-    wait_until grep -q hook "$BATS_TEST_TMPDIR/next" || { cat "$BATS_TEST_TMPDIR/next"; false; }
+    # shellcheck disable=SC2016
+    run -0 ddblock run --max-hold 20s "$LOCK" -- \
+        sh -c '"$@" >"$0" 2>&1 3>&- & until grep -qs "already runs" "$0"; do sleep 0.05; done' \
+        "$BATS_TEST_TMPDIR/next" "$DDBLOCK" run "${PLACE[@]}" --wait 1m "$LOCK" -- echo hook
+    wait_until grep -qx hook "$BATS_TEST_TMPDIR/next" || { cat "$BATS_TEST_TMPDIR/next"; false; }
 }
 
 @test "the command knows that the last holder died, and so does the log" {

@@ -14,8 +14,7 @@ a_waiter_gets_the_next_token() {
     [[ $output == *"the lock is held by ddblock@"*"(token 1"* ]]
     run -75 ddblock run --wait 300ms "$LOCK" -- true
     local holder=$pid
-    start_ddblock --wait 30s "$LOCK" -- sh -c 'echo $DDBLOCK_FENCING_TOKEN'
-    sleep 0.3
+    start_waiter --wait 30s "$LOCK" -- sh -c 'echo $DDBLOCK_FENCING_TOKEN'
     kill -TERM "$holder"
     expect_end 143 "$holder"
     expect_end 0 "$pid"
@@ -58,8 +57,7 @@ a_signal_ends_the_wait() {
     local signal
     start_holder
     for signal in INT TERM HUP QUIT USR1 USR2; do
-        start_ddblock "$LOCK" -- touch "$BATS_TEST_TMPDIR/ran"
-        sleep 0.2
+        start_waiter "$LOCK" -- touch "$BATS_TEST_TMPDIR/ran"
         kill -"$signal" "$pid"
         expect_end $((128 + $(kill -l "$signal"))) "$pid"
     done

@@ -89,17 +89,21 @@ on_terminal() {
     expect_end 76 "$holder_pid"
 }
 
-# on_terminal_later SECONDS ANSWER COMMAND…: the answer comes this much later.
-on_terminal_later() {
-    local seconds=$1 answer=$2
+# once_asked ACTION ANSWER COMMAND…: on a terminal. When the question is there, the action runs, and
+# then the answer is typed.
+once_asked() {
+    local action=$1 answer=$2 typescript=$BATS_TEST_TMPDIR/typescript
     shift 2
-    run bash -c '(sleep "$1"; echo "$2") | script -qec "$3" /dev/null' \
-        bash "$seconds" "$answer" "$(printf '%q ' "$@")"
+    rm -f "$typescript"
+    run script -qfec "$(printf '%q ' "$@")" "$typescript" < <(
+        wait_until grep -qs "Break it?" "$typescript" >&2 && eval "$action" >&2
+        echo "$answer"
+    )
 }
 
 @test "break: says that the holder is alive, and breaks the lock even after more heartbeats" {
     start_holder --lease 3s
-    on_terminal_later 4 y "$DDBLOCK" break "${PLACE[@]}" "$LOCK"
+    once_asked "sleep 2" y "$DDBLOCK" break "${PLACE[@]}" "$LOCK"
     [ "$status" -eq 0 ]
     [[ $output == *"heartbeat     seen now: the holder is alive"*"Break it?"*'"build" is broken'* ]]
     expect_end 76 "$holder_pid"
@@ -108,14 +112,14 @@ on_terminal_later() {
 @test "break: says that the holder is dead, or that nothing is known" {
     start_holder --lease 1s
     kill -KILL "$holder_pid"
-    on_terminal_later 5 n "$DDBLOCK" break "${PLACE[@]}" "$LOCK"
+    once_asked true n "$DDBLOCK" break "${PLACE[@]}" "$LOCK"
     [ "$status" -eq 75 ]
     [[ $output == *"heartbeat     none for the whole lease: the holder is dead"*"Break it?"* ]]
     ddblock run "$LOCK" -- true
     start_holder --lease 60s
     on_terminal n "$DDBLOCK" break "${PLACE[@]}" "$LOCK" # typed before there was anything to see
     [[ $output == *"heartbeat     not watched"* ]]
-    on_terminal_later 8 n "$DDBLOCK" break "${PLACE[@]}" "$LOCK"
+    once_asked true n "$DDBLOCK" break "${PLACE[@]}" "$LOCK"
     [[ $output == *"heartbeat     none was seen for 5 s"* ]]
     run -0 "$DDBLOCK" break --yes "${PLACE[@]}" "$LOCK"
     [[ $output == *"heartbeat     not watched"*"is broken"* ]]
@@ -123,13 +127,10 @@ on_terminal_later() {
 
 @test "break: leaves a holder alone who arrived during the question" {
     start_holder --lease 60s --owner first
-    (
-        sleep 3
-        kill -TERM "$holder_pid"
-    ) 3>&- &
-    start_ddblock --lease 60s --owner second "$LOCK" -- sleep 60
+    start_waiter --lease 60s --owner second "$LOCK" -- sleep 60
     second=$pid
-    on_terminal_later 7 y "$DDBLOCK" break "${PLACE[@]}" "$LOCK"
+    once_asked "kill -TERM $holder_pid; wait_until err_has 'the command runs'" y \
+        "$DDBLOCK" break "${PLACE[@]}" "$LOCK"
     kill -TERM "$second"
     [ "$status" -eq 75 ]
     [[ $output == *"has changed"* ]]

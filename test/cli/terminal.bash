@@ -25,9 +25,11 @@ type_text() {
     press -l -- "$1"
 }
 
+# Ends the line with a newline. Enter sends a carriage return, which the terminal does not translate
+# while the shell edits a line, so a command that starts later would wait for the rest of its input.
 type_line() {
     type_text "$1"
-    press Enter
+    press C-j
 }
 
 # screen_text [-e]: the text on the screen, with its colours.

@@ -53,7 +53,7 @@ teardown() {
     start_holder
     type_line "(echo \$BASHPID >$BATS_TEST_TMPDIR/pid; exec $(printf '%q ' "$DDBLOCK") run --verbose $(printf '%q ' "${PLACE[@]}") $LOCK -- true)"
     wait_until test -s "$BATS_TEST_TMPDIR/pid"
-    sleep 2 # until it waits
+    wait_for "waiting for"
     press C-s
     sleep 1
     kill -TERM "$(cat "$BATS_TEST_TMPDIR/pid")"

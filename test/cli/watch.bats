@@ -70,6 +70,10 @@ END
     wait_for " echo "
 }
 
+keys_are_in_row() {
+    [ "$(screen_text | grep -n "q quits" | cut -d: -f1)" = "$1" ]
+}
+
 @test "it fits another size, and follows changes" {
     local columns rows
     start_holder --owner "$(printf 'o%.0s' {1..100})"
@@ -80,14 +84,14 @@ END
         columns=${size%x*}
         rows=${size#*x}
         tmux -L "$SESSION" resize-window -x "$columns" -y "$rows"
-        sleep 0.7
+        sleep 0.7 # so that the old frame does not count
         run -0 screen_text
         [ "$(wc -l <<<"$output")" -le "$rows" ]
-        screen_has "^..:..:.."
+        wait_for "^..:..:.."
     done
     tmux -L "$SESSION" resize-window -x 120 -y 40
     wait_for "^build .*held"
-    [ "$(screen_text | grep -n "q quits" | cut -d: -f1)" -eq 40 ]
+    wait_until keys_are_in_row 40
 }
 
 @test "more locks than rows: keys scroll, the screen at 80 x 12" {
