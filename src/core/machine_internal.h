@@ -85,7 +85,7 @@ struct instant queue_take_over_at(const struct machine *machine);
 /* For a lock that is free: finishes the step, unless the usual rules apply. */
 bool queue_handles_free(const struct step *step);
 /* Returns the numbers that an acquisition removes from the item. */
-struct waiters queue_leavers(const struct machine *machine);
+struct queue_numbers queue_leavers(const struct machine *machine);
 
 /* hold.c */
 bool hold_begin(const struct step *step, const struct guid_sent *written, uint64_t token);

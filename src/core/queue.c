@@ -21,14 +21,14 @@ enum { POLL_MS_OUTSIDE_MAX = 10000 };
 
 size_t queue_ahead(const struct machine *machine)
 {
-    return waiters_ahead(&machine->seen.waiters, machine->queue.number);
+    return queue_numbers_ahead(&machine->seen.waiters, machine->queue.number);
 }
 
 /* The number is above all that are in the item, whatever the clocks say. Its random part separates
  * waiters that saw the same item. */
 static int64_t pick_number(const struct step *step)
 {
-    const struct waiters *waiters = &step->machine->seen.waiters;
+    const struct queue_numbers *waiters = &step->machine->seen.waiters;
     int64_t last = waiters->count > 0 ? waiters->numbers[waiters->count - 1] : 0;
     int64_t wall_ms = step->event->wall_ms;
     int64_t wall_us = wall_ms > 0 && wall_ms < QUEUE_NUMBER_MAX / 1000 ? wall_ms * 1000 : 0;
@@ -125,12 +125,12 @@ struct instant queue_take_over_at(const struct machine *machine)
 bool queue_must_join(const struct step *step)
 {
     const struct machine *machine = step->machine;
-    const struct waiters *waiters = &machine->seen.waiters;
+    const struct queue_numbers *waiters = &machine->seen.waiters;
 
     return machine->patience.fair && machine->seen.kind == RECORD_FAIL_OPEN &&
-           !waiters_has(waiters, machine->queue.number) && queue_ahead(machine) < QUEUE_LENGTH &&
-           waiters->count < WAITERS_SIZE && step->answered != REQUEST_JOIN &&
-           instant_before(step->event->now, machine->timeout_at);
+           !queue_numbers_has(waiters, machine->queue.number) &&
+           queue_ahead(machine) < QUEUE_LENGTH && waiters->count < QUEUE_CAPACITY &&
+           step->answered != REQUEST_JOIN && instant_before(step->event->now, machine->timeout_at);
 }
 
 /* Returns the time until the next poll. A waiter in the queue sleeps for about half of the time
@@ -146,7 +146,7 @@ struct duration queue_poll_period(const struct step *step, struct duration usual
     struct duration turn = {waited.ns / (int64_t)(turns + 1)};
     struct duration most = duration_from_ms(POLL_MS_IN_QUEUE_MAX);
 
-    if (!waiters_has(&machine->seen.waiters, queue->number)) {
+    if (!queue_numbers_has(&machine->seen.waiters, queue->number)) {
         most = duration_from_ms(POLL_MS_OUTSIDE_MAX);
         return duration_min(duration_max(duration_scale(waited, 1, 2), machine->config.poll), most);
     }
@@ -183,15 +183,15 @@ bool queue_handles_free(const struct step *step)
 
 /* Besides our own number, these are the numbers ahead, which have missed their turn, and those far
  * behind, to make space for earlier ones. */
-struct waiters queue_leavers(const struct machine *machine)
+struct queue_numbers queue_leavers(const struct machine *machine)
 {
-    const struct waiters *waiters = &machine->seen.waiters;
-    size_t behind = waiters_ahead(waiters, machine->queue.number + 1);
-    struct waiters leavers = {{machine->queue.number}, .count = 1};
+    const struct queue_numbers *waiters = &machine->seen.waiters;
+    size_t behind = queue_numbers_ahead(waiters, machine->queue.number + 1);
+    struct queue_numbers leavers = {{machine->queue.number}, .count = 1};
 
     for (size_t i = 0; i < waiters->count; i++) {
         if (i < behind || i >= behind + QUEUE_LENGTH) {
-            (void)waiters_add(&leavers, waiters->numbers[i]);
+            (void)queue_numbers_add(&leavers, waiters->numbers[i]);
         }
     }
     return leavers;

@@ -5,7 +5,7 @@
 #include "base/time.h"
 #include "core/request.h"
 
-/* A waiter joins the queue only if fewer than this many are ahead of it. The rest of WAITERS_SIZE
+/* A waiter joins the queue only if fewer than this many are ahead of it. The rest of QUEUE_CAPACITY
  * is for those who join late with an early number. */
 enum { QUEUE_LENGTH = DDBLOCK_QUEUE_LENGTH };
 

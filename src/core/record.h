@@ -5,7 +5,7 @@
 #include "base/bounds.h"
 #include "core/guid.h"
 #include "core/once.h"
-#include "core/waiters.h"
+#include "core/queue_numbers.h"
 
 enum record_kind {
     RECORD_UNKNOWN,     /* the store did not return it */
@@ -36,7 +36,7 @@ struct record {
     int64_t lease_ms;              /* fail-open; may be 0 or negative: see store/forgotten.h */
     int64_t acquired_time_unix_ms; /* -1: missing or not usable */
     struct once_marks runs;        /* fail-open */
-    struct waiters waiters;        /* fail-open */
+    struct queue_numbers waiters;  /* fail-open */
     char owner[OWNER_SIZE_MAX + 1];
     bool abandoned; /* fail-open: no process is left that could hold it, so nobody needs to wait for
                        its lease */

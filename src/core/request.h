@@ -48,14 +48,14 @@ struct request {
     uint64_t observed_token;      /* TAKE_OVER, BREAK, RESET; RENEW: mine */
     int64_t lease_ms;             /* what ACQUIRE and TAKE_OVER write */
     int64_t wall_ms;              /* lockAcquiredTimeUnixMs: written by every fail-open write */
-    struct once_run run;    /* ACQUIRE and TAKE_OVER are refused if this run is done, and mark it as
-                               begun; RELEASE marks it as succeeded. Zeroed: no run */
-    int64_t forget_ms;      /* not 0: ACQUIRE of an absent lock takes the first token from the
-                               clock; RELEASE lets the lock go after this time without use */
-    struct waiters waiters; /* JOIN adds these; ACQUIRE, TAKE_OVER and LEAVE remove them */
-    bool if_no_waiters;     /* ACQUIRE is refused if the item has any */
-    struct instant send_by; /* set by the loop: the request is not sent after this */
-    struct instant give_up_at; /* without a reply by then the outcome is IN_DOUBT */
+    struct once_run run; /* ACQUIRE and TAKE_OVER are refused if this run is done, and mark it as
+                            begun; RELEASE marks it as succeeded. Zeroed: no run */
+    int64_t forget_ms;   /* not 0: ACQUIRE of an absent lock takes the first token from the
+                            clock; RELEASE lets the lock go after this time without use */
+    struct queue_numbers waiters; /* JOIN adds these; ACQUIRE, TAKE_OVER and LEAVE remove them */
+    bool if_no_waiters;           /* ACQUIRE is refused if the item has any */
+    struct instant send_by;       /* set by the loop: the request is not sent after this */
+    struct instant give_up_at;    /* without a reply by then the outcome is IN_DOUBT */
     bool unattended; /* no heartbeats will follow, so the lock must last for its lease even if this
                         process dies */
     bool data;       /* ACQUIRE, TAKE_OVER, RENEW: writes the program's data as well */

@@ -179,7 +179,7 @@ void send_join(const struct step *step)
     struct queue_place *queue = &step->machine->queue;
     struct request *request = send(step, REQUEST_JOIN, STATE_POLLING);
 
-    (void)waiters_add(&request->waiters, queue->number);
+    (void)queue_numbers_add(&request->waiters, queue->number);
     queue->joined = true;
     queue->retry = REQUEST_JOIN;
 }
@@ -189,7 +189,7 @@ void send_leave(const struct step *step)
 {
     struct request *request = send(step, REQUEST_LEAVE, STATE_RELEASING);
 
-    (void)waiters_add(&request->waiters, step->machine->queue.number);
+    (void)queue_numbers_add(&request->waiters, step->machine->queue.number);
     request->give_up_at = instant_add(step->event->now, duration_from_ms(REPLY_MS_MIN));
 }
 

@@ -57,7 +57,7 @@ static bool transition_allowed(const struct request *ask, const struct record *r
         return record->kind == RECORD_ABSENT ||
                (record_is_released(record) && record->token < ask->observed_token);
     case REQUEST_JOIN:
-        return open && record->waiters.count < WAITERS_SIZE;
+        return open && record->waiters.count < QUEUE_CAPACITY;
     case REQUEST_LEAVE:
         return record->waiters.count > 0;
     case REQUEST_READ:
@@ -99,7 +99,7 @@ static struct record record_held(const struct request *ask, const char *owner,
 
     assert(ask->lease_ms >= LEASE_MIN_MS && ask->lease_ms <= LEASE_MAX_MS);
     once_begin(&ask->run, &record.runs);
-    waiters_remove(&record.waiters, &ask->waiters);
+    queue_numbers_remove(&record.waiters, &ask->waiters);
     text_copy(record.owner, sizeof(record.owner), bytes_from_string(owner));
     return record;
 }
@@ -151,10 +151,10 @@ static void transition_effect(const struct request *ask, const char *owner, stru
         record->runs = (struct once_marks){0};
         return;
     case REQUEST_JOIN:
-        (void)waiters_add(&record->waiters, ask->waiters.numbers[0]);
+        (void)queue_numbers_add(&record->waiters, ask->waiters.numbers[0]);
         return;
     case REQUEST_LEAVE:
-        waiters_remove(&record->waiters, &ask->waiters);
+        queue_numbers_remove(&record->waiters, &ask->waiters);
         return;
     case REQUEST_ACQUIRE_CLOSED:
         *record = record_held_closed(ask, owner);

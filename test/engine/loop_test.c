@@ -2,7 +2,7 @@
  * heartbeats have a separate one; which request goes first; and when the loop wants to be woken. */
 #include "support/testing.h"
 
-#include "engine/loop/scheduler.h"
+#include "engine/loop/loop.h"
 
 /* A store that answers each request at once, as prepared. */
 struct answering_store {

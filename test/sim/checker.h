@@ -103,7 +103,7 @@ struct item {
     int64_t changed_ns;
     uint64_t token_max; /* the highest token since the item was last created */
     struct once_marks runs;
-    struct waiters waiters;
+    struct queue_numbers waiters;
     int64_t queue_changed_ns;
     int64_t available_ns; /* when it was released, or when its lease ends by the fastest clock */
     int64_t idle_ns;      /* when it last had been available for so long that waiters are passed */

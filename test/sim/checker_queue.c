@@ -14,7 +14,8 @@ enum { STEPS_MAX = 6, PASSED_MAX = 3 };
 
 int64_t checker_queue_delay_ns(const struct item *item, const struct acquisition *waiter)
 {
-    size_t ahead = waiters_ahead(&item->waiters, waiter->number > 0 ? waiter->number : INT64_MAX);
+    size_t ahead =
+        queue_numbers_ahead(&item->waiters, waiter->number > 0 ? waiter->number : INT64_MAX);
 
     return waiter->fair ? POLL_NS + GIVE_WAY_NS * (int64_t)(ahead < STEPS_MAX ? ahead : STEPS_MAX)
                         : 0;
@@ -64,11 +65,11 @@ void check_queue_change(struct checker *checker, const struct history_event *eve
 {
     struct item *item = &checker->items[event->item];
 
-    item->waiters = event->waiters != NULL ? *event->waiters : (struct waiters){0};
+    item->waiters = event->waiters != NULL ? *event->waiters : (struct queue_numbers){0};
     for (size_t i = checker->oldest; i < checker->count; i++) {
         struct acquisition *one = &checker->acquisitions[i];
 
-        if (one->item == event->item && !waiters_has(&item->waiters, one->number)) {
+        if (one->item == event->item && !queue_numbers_has(&item->waiters, one->number)) {
             one->queued_ns = 0;
         } else if (one->item == event->item && one->queued_ns == 0) {
             one->queued_ns = event->at_ns;

@@ -71,8 +71,8 @@ struct history_event {
     bool fair;
     bool walls_differ; /* its wall clock may differ from that of others */
 
-    int64_t number;                /* SENT: the queue number of a JOIN */
-    const struct waiters *waiters; /* WRITE, QUEUE: the new value; NULL: none */
+    int64_t number;                      /* SENT: the queue number of a JOIN */
+    const struct queue_numbers *waiters; /* WRITE, QUEUE: the new value; NULL: none */
 
     bool succeeded;         /* RELEASE: the program says that its run has succeeded */
     struct once_marks runs; /* WRITE: the new value */

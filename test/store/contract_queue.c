@@ -5,7 +5,7 @@ static struct request with_number(enum request_kind kind, int64_t number)
 {
     struct request ask = contract_request(kind);
 
-    ask.waiters = (struct waiters){{number}, .count = 1};
+    ask.waiters = (struct queue_numbers){{number}, .count = 1};
     return ask;
 }
 
@@ -63,13 +63,13 @@ TEST(a_full_queue_refuses_and_a_take_over_empties_it)
     struct record record;
 
     (void)contract_hold(contract, id, REQUEST_ACQUIRE);
-    for (int64_t number = WAITERS_SIZE; number > 0; number--) {
+    for (int64_t number = QUEUE_CAPACITY; number > 0; number--) {
         record = join(contract, id, number);
     }
     contract_expect_refused(contract, id, &ask, RECORD_FAIL_OPEN);
     ask = contract_request_observed(REQUEST_TAKE_OVER, &record);
     ask.waiters = record.waiters;
-    assert_int_equal(ask.waiters.count, WAITERS_SIZE);
+    assert_int_equal(ask.waiters.count, QUEUE_CAPACITY);
     (void)contract_expect(contract, id, &ask, OUTCOME_APPLIED);
     record = contract_look(contract, id);
     assert_int_equal(record.waiters.count, 0);

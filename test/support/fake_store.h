@@ -3,7 +3,7 @@
 #ifndef TEST_SUPPORT_FAKE_STORE_H
 #define TEST_SUPPORT_FAKE_STORE_H
 
-#include "engine/loop/scheduler.h"
+#include "engine/loop/loop.h"
 
 enum { FAKE_REQUESTS_MAX = 512 };
 

@@ -291,11 +291,11 @@ TEST(who_never_waits_does_not_wait_for_a_store_that_is_gone)
 /* Otherwise programs that start afresh for each try would never get the lock. */
 TEST(a_fair_acquisition_by_attempts_outlasts_a_dead_holder_and_dead_waiters)
 {
-    for (int64_t dead_waiters = 0; dead_waiters <= WAITERS_SIZE; dead_waiters++) {
+    for (int64_t dead_waiters = 0; dead_waiters <= QUEUE_CAPACITY; dead_waiters++) {
         struct world w = orphaned(0);
 
         for (int64_t number = 1; number <= dead_waiters; number++) {
-            assert_true(waiters_add(&w.item.waiters, number));
+            assert_true(queue_numbers_add(&w.item.waiters, number));
         }
         w.quiet = true;
         w.latency_ms = 5;

@@ -1,6 +1,6 @@
 /* engine.h - the thread of a store, and how the other threads talk to it.
  *
- * One thread per store runs the loop (scheduler.h), whatever the program is doing: a stalled
+ * One thread per store runs the loop (loop.h), whatever the program is doing: a stalled
  * program must not lose its locks. While the thread sleeps, a call that waits may run the
  * loop in its place (call.h). */
 #ifndef ENGINE_LOOP_ENGINE_H
@@ -11,7 +11,7 @@
 
 #include "base/callback.h"
 #include "base/waker.h"
-#include "engine/loop/scheduler.h"
+#include "engine/loop/loop.h"
 #include "engine/transfer/cache.h"
 
 /* What can be posted to a task. Several posts are handled in this order. */

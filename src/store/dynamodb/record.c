@@ -106,7 +106,7 @@ static void read_runs(struct bytes item, struct once_marks *runs)
 }
 
 /* Reads {"NS": ["1", "2"]}. False if the value is anything else, or the numbers do not fit. */
-static bool read_numbers(struct bytes value, struct waiters *waiters)
+static bool read_numbers(struct bytes value, struct queue_numbers *waiters)
 {
     struct bytes set = {0};
     struct bytes element = {0};
@@ -121,19 +121,20 @@ static bool read_numbers(struct bytes value, struct waiters *waiters)
         int64_t number = 0;
 
         if (!json_text_string(element, text, sizeof(text), &size, &is_whole) || !is_whole ||
-            !decimal_to_int64(bytes_from(text, size), &number) || !waiters_add(waiters, number)) {
+            !decimal_to_int64(bytes_from(text, size), &number) ||
+            !queue_numbers_add(waiters, number)) {
             return false;
         }
     }
     return waiters->count > 0;
 }
 
-static void read_waiters(struct bytes item, struct waiters *waiters)
+static void read_waiters(struct bytes item, struct queue_numbers *waiters)
 {
     struct bytes value = {0};
 
     if (json_text_find(item, "waiters", &value) > 0 && !read_numbers(value, waiters)) {
-        *waiters = (struct waiters){.malformed = true};
+        *waiters = (struct queue_numbers){.malformed = true};
     }
 }
 

@@ -7,7 +7,7 @@
 #include <assert.h>
 #include <stddef.h>
 
-#include "core/waiters.h"
+#include "core/queue_numbers.h"
 
 /* Constant values, as JSON. */
 #define RELEASED "\":released\":{\"N\":\"1\"}"
@@ -15,7 +15,7 @@
     "\":zero\":{\"N\":\"0\"},\":one\":{\"N\":\"1\"},\":max\":{\"N\":\"9007199254740990\"}"
 
 static_assert(LEASE_RELEASED_MS == 1 && TOKEN_MAX - 1 == 9007199254740990, "as written above");
-static_assert(WAITERS_SIZE == 32, "as written in JOIN");
+static_assert(QUEUE_CAPACITY == 32, "as written in JOIN");
 
 /* The attributes that every acquisition sets besides the token. */
 #define SET_HOLDER                                                                                 \

@@ -60,11 +60,11 @@ static void decode_waiters(sqlite3_stmt *row, struct record *record, struct file
     size_t size = bytes != NULL ? (size_t)sqlite3_column_bytes(row, COLUMN_DATA) : 0;
 
     (void)extra;
-    for (size_t i = 0; i < size / sizeof(uint64_t) && i < WAITERS_SIZE; i++) {
+    for (size_t i = 0; i < size / sizeof(uint64_t) && i < QUEUE_CAPACITY; i++) {
         uint64_t number = 0;
 
         memcpy(&number, bytes + i * sizeof(number), sizeof(number));
-        (void)waiters_add(&record->waiters, (int64_t)be64toh(number));
+        (void)queue_numbers_add(&record->waiters, (int64_t)be64toh(number));
     }
 }
 
@@ -136,9 +136,9 @@ int file_extra_write(struct file_database *database, const struct lock_id *id,
 }
 
 int file_extra_write_waiters(struct file_database *database, const struct lock_id *id,
-                             const struct waiters *waiters)
+                             const struct queue_numbers *waiters)
 {
-    uint64_t numbers[WAITERS_SIZE] = {0};
+    uint64_t numbers[QUEUE_CAPACITY] = {0};
 
     for (size_t i = 0; i < waiters->count; i++) {
         numbers[i] = htobe64((uint64_t)waiters->numbers[i]);

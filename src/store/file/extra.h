@@ -33,6 +33,6 @@ int file_extra_write(struct file_database *database, const struct lock_id *id,
 
 /* Makes the queue row have these numbers, or deletes it if there are none. In a transaction. */
 int file_extra_write_waiters(struct file_database *database, const struct lock_id *id,
-                             const struct waiters *waiters);
+                             const struct queue_numbers *waiters);
 
 #endif

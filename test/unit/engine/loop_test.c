@@ -13,7 +13,7 @@ static void *malloc_or_not(size_t size)
 
 /* The file itself, so that its allocations can fail. */
 #define malloc malloc_or_not
-#include "engine/loop/scheduler.c"
+#include "engine/loop/loop.c"
 #undef malloc
 
 enum { CAPACITY = 2, LEASE_MS = 10000 };

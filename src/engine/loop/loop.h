@@ -1,9 +1,9 @@
-/* scheduler.h - runs tasks on a store, in one thread: replies, deadlines, requests.
+/* loop.h - runs tasks on a store, in one thread: replies, deadlines, requests.
  *
  * The loop knows no other thread and no real clock: engine.h runs it in a separate thread, and a
  * simulator can run it in a simulated world. */
-#ifndef ENGINE_LOOP_SCHEDULER_H
-#define ENGINE_LOOP_SCHEDULER_H
+#ifndef ENGINE_LOOP_LOOP_H
+#define ENGINE_LOOP_LOOP_H
 
 #include "base/heap.h"
 #include "engine/loop/retry_quota.h"

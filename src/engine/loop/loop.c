@@ -1,5 +1,5 @@
-/* scheduler.c - runs tasks on a store, in one thread. */
-#include "engine/loop/scheduler.h"
+/* loop.c - runs tasks on a store, in one thread. */
+#include "engine/loop/loop.h"
 
 #include <assert.h>
 #include <stdio.h>
