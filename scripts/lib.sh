@@ -168,9 +168,9 @@ install_packages() {
 # trixie-security") into the directory, from where this system has its own packages. "${apt_options[@]}" makes
 # apt-get and apt-cache use them; the system's lists stay as they are.
 apt_apart() {
-    local folder=$1 kind=$2 suites=$3 suite uri
+    local dir=$1 kind=$2 suites=$3 suite uri
     shift 3
-    mkdir -p "$folder"/{none,lists/partial,cache/archives/partial}
+    mkdir -p "$dir"/{none,lists/partial,cache/archives/partial}
     for suite in $suites; do
         # shellcheck disable=SC2016 # these are apt's
         uri=$(apt-get indextargets --format '$(SITE) $(ORIGIN) $(RELEASE)' 'Created-By: Packages' |
@@ -178,9 +178,9 @@ apt_apart() {
                 print $1; exit }')
         [ -n "$uri" ] || die "apt knows no archive of Debian with $suite here: apt-get update?"
         printf '%s [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] %s %s main\n' "$kind" "$uri" "$suite"
-    done >"$folder/sources.list"
-    apt_options=(-o "Dir::Etc::sourcelist=$folder/sources.list" -o "Dir::Etc::sourceparts=$folder/none"
-        -o "Dir::State::Lists=$folder/lists" -o "Dir::Cache=$folder/cache" -o APT::Sandbox::User=root "$@")
+    done >"$dir/sources.list"
+    apt_options=(-o "Dir::Etc::sourcelist=$dir/sources.list" -o "Dir::Etc::sourceparts=$dir/none"
+        -o "Dir::State::Lists=$dir/lists" -o "Dir::Cache=$dir/cache" -o APT::Sandbox::User=root "$@")
     apt-get "${apt_options[@]}" update
 }
 
@@ -200,14 +200,14 @@ apt_source() {
 # Installs the npm packages that the package-lock.json of these directories name, if they are not there
 # yet. Their install scripts only print notices, and are not run.
 install_npm_packages() {
-    local folder
-    for folder in test/npm bindings/node/test; do
-        if cmp -s "$folder/package-lock.json" "$folder/node_modules/.installed-lock"; then
+    local dir
+    for dir in test/npm bindings/node/test; do
+        if cmp -s "$dir/package-lock.json" "$dir/node_modules/.installed-lock"; then
             continue
         fi
-        step "Installing the packages of $folder" \
-            npm --prefix "$folder" ci --ignore-scripts --no-audit --no-fund
-        cp "$folder/package-lock.json" "$folder/node_modules/.installed-lock"
+        step "Installing the packages of $dir" \
+            npm --prefix "$dir" ci --ignore-scripts --no-audit --no-fund
+        cp "$dir/package-lock.json" "$dir/node_modules/.installed-lock"
     done
 }
 

@@ -2,7 +2,7 @@
 # static_libraries.sh - builds OpenSSL, SQLite and libcurl as static libraries, for scripts/portable and
 # scripts/wheel. The sources are Debian's, with its security updates. To be sourced after lib.sh, with these set:
 #
-#     FOLDER          where to work
+#     WORK_DIR        where to work
 #     ARCHITECTURE    amd64 or arm64
 #     PACKAGES        Debian's source packages, in the order in which to build them, each with a function build_PACKAGE
 #
@@ -15,8 +15,8 @@ arm64) MACHINE=aarch64 ;;
 *) die "$ARCHITECTURE: only amd64 and arm64 are supported" ;;
 esac
 TRIPLET=$MACHINE-linux-gnu
-ROOT=$FOLDER/$ARCHITECTURE/root
-BUILD=$FOLDER/$ARCHITECTURE/build
+ROOT=$WORK_DIR/$ARCHITECTURE/root
+BUILD=$WORK_DIR/$ARCHITECTURE/build
 export AR=$TRIPLET-ar RANLIB=$TRIPLET-ranlib
 
 missing_for_static_libraries() {
@@ -30,8 +30,8 @@ missing_for_static_libraries() {
 # Writes "curl 8.14.1-2, musl 1.2.5-3, …" into the file parts.
 fetch_sources() {
     local package parts=
-    apt_apart "$FOLDER" deb-src "$RELEASE $RELEASE-security" >&2
-    cd "$FOLDER"
+    apt_apart "$WORK_DIR" deb-src "$RELEASE $RELEASE-security" >&2
+    cd "$WORK_DIR"
     for package in $(printf '%s\n' "${PACKAGES[@]}" | sort); do
         parts+="${parts:+, }$package $(apt_source "$package")"
     done
@@ -41,10 +41,10 @@ fetch_sources() {
 # unpack PACKAGE: with Debian's patches.
 unpack() {
     local version
-    version=$(tr , '\n' <"$FOLDER/parts" | sed -n "s/^ *$1 //p")
+    version=$(tr , '\n' <"$WORK_DIR/parts" | sed -n "s/^ *$1 //p")
     rm -rf "${BUILD:?}/$1"
     mkdir -p "$BUILD"
-    dpkg-source --no-check -x "$FOLDER/$1_${version#*:}.dsc" "$BUILD/$1" # apt has checked it
+    dpkg-source --no-check -x "$WORK_DIR/$1_${version#*:}.dsc" "$BUILD/$1" # apt has checked it
     cd "$BUILD/$1"
 }
 
@@ -111,10 +111,10 @@ build_curl() {
 build_static_libraries() {
     local package
     step 'Fetching the sources of the libraries' fetch_sources
-    ! cmp -s "$FOLDER/parts" "$ROOT/parts" || return 0
+    ! cmp -s "$WORK_DIR/parts" "$ROOT/parts" || return 0
     rm -rf "${ROOT:?}"/{lib,include,parts}
     for package in "${PACKAGES[@]}"; do
         step "Building $package for $ARCHITECTURE" "build_$package"
     done
-    cp "$FOLDER/parts" "$ROOT/parts"
+    cp "$WORK_DIR/parts" "$ROOT/parts"
 }

@@ -23,7 +23,7 @@ function hasLibrary(name)
 function hasHeaders()
 {
     return ["/usr/include/node", path.resolve(process.execPath, "../../include/node")]
-        .some(folder => fs.existsSync(path.join(folder, "node_api.h")));
+        .some(dir => fs.existsSync(path.join(dir, "node_api.h")));
 }
 
 /* Fedora and Amazon Linux have packages for each major version of Node.js

@@ -22,7 +22,7 @@ static void serve(struct credentials_case *c)
     case_reply(c, 400, "{\"__type\":\"ResourceNotFoundException\"}");
     case_serve(c);
     assert_int_equal(clearenv(), 0);
-    set("HOME", c->folder.path);
+    set("HOME", c->dir.path);
     set("AWS_REGION", "us-east-1");
     set("AWS_ENDPOINT_URL", c->url);
     set("AWS_EC2_METADATA_SERVICE_ENDPOINT", c->url);
@@ -90,7 +90,7 @@ TEST(a_web_identity)
     case_begin(&c);
     case_reply(&c, 200, XML);
     serve(&c);
-    folder_put(&c.folder, "token", "token", path);
+    temp_dir_put(&c.dir, "token", "token", path);
     set("AWS_WEB_IDENTITY_TOKEN_FILE", path);
     set("AWS_ROLE_ARN", "arn:aws:iam::111122223333:role/role");
     expect_acquisition_after(&c, 1);

@@ -61,14 +61,14 @@ TEST(the_token_file_wins_and_is_read_each_time)
     case_reply(&c, 200, GOOD);
     begin(&c);
     case_set(&c, "AWS_CONTAINER_AUTHORIZATION_TOKEN", "old");
-    folder_put(&c.folder, "token", "first", path);
+    temp_dir_put(&c.dir, "token", "first", path);
     case_set(&c, "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", path);
     case_ask(&c);
     case_expect_request(&c, 0, "\r\nAuthorization: first\r\n");
-    folder_put(&c.folder, "token", "second", NULL);
+    temp_dir_put(&c.dir, "token", "second", NULL);
     case_ask(&c);
     case_expect_request(&c, 1, "\r\nAuthorization: second\r\n");
-    folder_put(&c.folder, "token", MARK "\r\nX-Evil: 1", NULL);
+    temp_dir_put(&c.dir, "token", MARK "\r\nX-Evil: 1", NULL);
     case_expect_failed(
         &c, DDBLOCK_NO_CREDENTIALS,
         "the authorization token in AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE contains a line break");

@@ -150,8 +150,8 @@ TEST(closing_ends_what_is_asked)
         char started[128];
 
         case_begin(&c);
-        snprintf(started, sizeof(started), "%s/started", c.folder.path);
-        assert_int_equal(setenv("HOME", c.folder.path, 1), 0); /* the command's */
+        snprintf(started, sizeof(started), "%s/started", c.dir.path);
+        assert_int_equal(setenv("HOME", c.dir.path, 1), 0); /* the command's */
         case_step(&c, STEP_HOLD);
         case_serve(&c);
         case_set(&c, "AWS_ENDPOINT_URL", c.url);
@@ -208,7 +208,7 @@ TEST(a_credentials_file_that_others_can_read)
     char chmod[300];
 
     case_begin(&c);
-    folder_put(&c.folder, ".aws/credentials", "[default]\n" KEYS, path);
+    temp_dir_put(&c.dir, ".aws/credentials", "[default]\n" KEYS, path);
     case_ask(&c);
     assert_null(strstr(c.log, "chmod"));
     snprintf(chmod, sizeof(chmod), "chmod 644 %s", path);

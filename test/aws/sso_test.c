@@ -79,7 +79,7 @@ TEST(an_expired_token_is_renewed_and_written_back)
                ".refresh2\",\"tokenType\":\"Bearer\"}");
     case_reply(&c, 200, GOOD);
     begin(&c, SESSION);
-    folder_put(&c.folder, SESSION_FILE, CACHE(PAST), path);
+    temp_dir_put(&c.dir, SESSION_FILE, CACHE(PAST), path);
     case_expect_found(&c, "ID", KEY, TOKEN, INT64_C(1795595400000), SOURCE);
     case_expect_request(&c, 0, "POST /token HTTP/1.1\r\n");
     case_expect_request(&c, 0, "\r\nContent-Type: application/json\r\n");
@@ -242,8 +242,8 @@ TEST(caches_that_nothing_can_be_done_with)
     case_expect_requests(&c, 0);
     case_write(&c, ".aws/config", LEGACY);
     case_expect_failed(&c, DDBLOCK_NO_CREDENTIALS, "log in: aws sso login --profile \"default\"");
-    case_set(&c, "AWS_CONFIG_FILE", c.folder.file);
-    folder_write(&c.folder, LEGACY);
+    case_set(&c, "AWS_CONFIG_FILE", c.dir.file);
+    temp_dir_write(&c.dir, LEGACY);
     case_set(&c, "HOME", "");
     case_expect_failed(&c, DDBLOCK_NO_CREDENTIALS, "cannot be found without HOME");
     case_end(&c);

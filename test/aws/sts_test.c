@@ -207,7 +207,7 @@ TEST(web_identity)
                ".token2</Message></Error></E>");
     case_serve(&c);
     case_set(&c, "AWS_ENDPOINT_URL_STS", c.url);
-    folder_put(&c.folder, "token", MARK ".token1\n", path);
+    temp_dir_put(&c.dir, "token", MARK ".token1\n", path);
     snprintf(config, sizeof(config),
              "[profile p]\nrole_arn = arn:p\nweb_identity_token_file = %s\n", path);
     case_write(&c, ".aws/config", config);
@@ -225,14 +225,14 @@ TEST(web_identity)
                        "the environment has AWS_WEB_IDENTITY_TOKEN_FILE but not AWS_ROLE_ARN");
     case_set(&c, "AWS_ROLE_ARN", "arn:e");
     case_set(&c, "AWS_ROLE_SESSION_NAME", "me");
-    folder_put(&c.folder, "token", MARK ".token2", path);
+    temp_dir_put(&c.dir, "token", MARK ".token2", path);
     case_expect_found(&c, "ENVIRONMENT", KEY, TOKEN, FUTURE_MS,
                       "the web identity of the environment");
     case_expect_request(&c, 2, "&RoleSessionName=me&WebIdentityToken=" MARK ".token2");
     case_expect_failed(&c, DDBLOCK_NO_CREDENTIALS, "STS refuses the role: InvalidIdentityToken");
-    folder_put(&c.folder, "token", "\n" MARK, path);
+    temp_dir_put(&c.dir, "token", "\n" MARK, path);
     case_expect_failed(&c, DDBLOCK_NO_CREDENTIALS, "/token is empty");
-    case_set(&c, "AWS_WEB_IDENTITY_TOKEN_FILE", c.folder.path);
+    case_set(&c, "AWS_WEB_IDENTITY_TOKEN_FILE", c.dir.path);
     case_expect_failed(&c, DDBLOCK_NO_CREDENTIALS, " is not a regular file");
     case_end(&c);
 }

@@ -164,8 +164,8 @@ void throw_in_caller(void *caller, ddblock_log_level level, const char *message)
 
 void an_exception_out_of_the_log_ends_the_program()
 {
-    char folder[] = "/tmp/ddblock-hpp-XXXXXX";
-    std::string path = std::string(mkdtemp(folder)) + "/locks.db";
+    char dir[] = "/tmp/ddblock-hpp-XXXXXX";
+    std::string path = std::string(mkdtemp(dir)) + "/locks.db";
     pid_t child = fork();
     int status = 0;
 
@@ -176,7 +176,7 @@ void an_exception_out_of_the_log_ends_the_program()
         catch_what_the_log_throws(path);
     }
     EXPECT(waitpid(child, &status, 0) == child);
-    std::filesystem::remove_all(folder);
+    std::filesystem::remove_all(dir);
     EXPECT(WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT);
 }
 

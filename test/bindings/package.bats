@@ -51,7 +51,7 @@ examples_run() {
     examples_run
 }
 
-@test "the folder bindings/node by itself, packed" {
+@test "the directory bindings/node by itself, packed" {
     npm pack --silent "$ROOT/bindings/node"
     tar -tzf ddblock-*.tgz >list
     grep -q '^package/ddblock/src/ddblock_lock.c$' list

@@ -163,8 +163,8 @@ end_waiters() {
 
 @test "a service without a home directory has a memory, too" {
     [ "$(id -u)" -eq 0 ] && command -v setpriv >/dev/null || skip "only root can be somebody else"
-    local folder=/tmp/ddblock-64999 tool
-    rm -rf "$folder"
+    local dir=/tmp/ddblock-64999 tool
+    rm -rf "$dir"
     put_lock 50000 0
     tool=$(mktemp /tmp/ddblock-tool-XXXXXX)
     cp "$DDBLOCK" "$tool" && chmod 755 "$tool"
@@ -172,7 +172,7 @@ end_waiters() {
         AWS_SECRET_ACCESS_KEY=test AWS_REGION=us-east-1 "$tool" run "${PLACE[@]}" -n "$LOCK" -- true \
         2>"$BATS_TEST_TMPDIR/err" 3>&- &
     end_waiters $! "$BATS_TEST_TMPDIR/err"
-    run -0 stat -c '%a %u' "$folder" "$folder/sightings"
-    rm -rf "$folder" "$tool"
+    run -0 stat -c '%a %u' "$dir" "$dir/sightings"
+    rm -rf "$dir" "$tool"
     [ "$output" = $'700 64999\n600 64999' ]
 }

@@ -6,9 +6,9 @@ load helpers
 setup() {
     use_file
     lock_name
-    FOLDER=$BATS_TEST_TMPDIR/node-exporter
-    FILE=$FOLDER/job.prom
-    mkdir "$FOLDER"
+    DIR=$BATS_TEST_TMPDIR/node-exporter
+    FILE=$DIR/job.prom
+    mkdir "$DIR"
 }
 
 teardown() {
@@ -33,7 +33,7 @@ run_job() {
     before=$(date +%s)
     run -0 run_job "$LOCK" -- sleep 0.2
     [ -z "$output" ]
-    [ "$(ls -A "$FOLDER")" = job.prom ] # nothing temporary
+    [ "$(ls -A "$DIR")" = job.prom ] # nothing temporary
     metric_is ddblock_run_exit_status 0
     metric_is ddblock_run_fencing_token 1
     metric_is ddblock_runs_total 1 'outcome="succeeded"'
@@ -126,7 +126,7 @@ run_job() {
 
 @test "names are escaped" {
     local name=$'a "b" \\ {c}\n# d é'
-    FILE=$FOLDER/$'j\xff}.prom' # which is no UTF-8
+    FILE=$DIR/$'j\xff}.prom' # which is no UTF-8
     run_job "$name" -- true
     grep -qF 'ddblock_runs_total{run="j�}",lock="a \"b\" \\ {c}\n# d é",outcome="succeeded"} 1' "$FILE"
     run_job "$name" -- true
@@ -135,7 +135,7 @@ run_job() {
 }
 
 @test "a file that cannot be written is reported once, and the job runs on" {
-    rm -r "$FOLDER"
+    rm -r "$DIR"
     run -3 run_job "$LOCK" -- sh -c 'echo out; exit 3'
     [ "${#lines[@]}" -eq 2 ]
     [[ $output == *"--metrics-file: $FILE cannot be written: No such file or directory"* ]]
@@ -150,11 +150,11 @@ run_job() {
     run -0 bash -c 'ulimit -f 2; "$@"' bash "$DDBLOCK" run "${PLACE[@]}" --metrics-file "$FILE" "$LOCK" -- true
     [[ $output == *"cannot be written: File too large" ]]
     cmp "$FILE" "$BATS_TEST_TMPDIR/before"
-    [ "$(ls -A "$FOLDER")" = job.prom ]
+    [ "$(ls -A "$DIR")" = job.prom ]
 }
 
 @test "a file name that the collector ignores is refused" {
-    for name in job job.txt .prom "$FOLDER/" ''; do
+    for name in job job.txt .prom "$DIR/" ''; do
         run -64 ddblock run --metrics-file "$name" "$LOCK" -- true
         [[ $output == *"is not the path of a file NAME.prom"* || $output == *"--metrics-file"* ]]
     done

@@ -78,11 +78,11 @@ any_time() {
         const fs = require("fs");
         const read = (name) => JSON.parse(fs.readFileSync(name, "utf8"));
         const tool = read("policy");
-        const folder = process.argv[1];
-        const files = fs.readdirSync(folder).filter((name) => /^iam-.*json$/.test(name));
+        const dir = process.argv[1];
+        const files = fs.readdirSync(dir).filter((name) => /^iam-.*json$/.test(name));
         const used = new Set();
         for (const name of files) {
-            const policy = read(folder + "/" + name);
+            const policy = read(dir + "/" + name);
             for (const statement of policy.Statement) {
                 if (statement.Sid === "CreateTable") continue; // which the tool needs once
                 used.add(statement.Sid);

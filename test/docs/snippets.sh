@@ -5,8 +5,8 @@
 # declared here.
 set -euo pipefail
 CC=${CC:-gcc}
-folder=$(mktemp -d)
-trap 'rm -rf "$folder"' EXIT
+dir=$(mktemp -d)
+trap 'rm -rf "$dir"' EXIT
 {
     cat <<'C'
 #include <ddblock/ddblock.h>
@@ -21,6 +21,6 @@ void transact_write_items(const char *element, const char *put);
 C
     awk -v name="$1" '/^```c$/ { inside = 1; count++; printf "#line %d \"%s\"\n", NR + 1, name; next }
          /^```$/ { inside = 0 } inside { print } END { exit count == 0 }' "$1"
-} >"$folder/snippets.c"
+} >"$dir/snippets.c"
 $CC -std=c17 -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror -I"$2" -c \
-    "$folder/snippets.c" -o "$folder/snippets.o"
+    "$dir/snippets.c" -o "$dir/snippets.o"

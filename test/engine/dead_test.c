@@ -4,13 +4,13 @@
 
 #include "base/clock.h"
 #include "ddblock/ddblock.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 #include "support/testing.h"
 
 enum { LEASE_MS = 300 };
 
 struct fixture {
-    struct folder folder;
+    struct temp_dir dir;
     ddblock_store *stores[2];
     ddblock_client *clients[2];
     ddblock_lock *dead;
@@ -24,7 +24,7 @@ static void open_store(struct fixture *f, int which)
     ddblock_client_options options;
 
     ddblock_file_options_init(&file);
-    file.path = f->folder.file;
+    file.path = f->dir.file;
     assert_int_equal(ddblock_store_open_file(&file, &f->stores[which], NULL), DDBLOCK_OK);
     ddblock_client_options_init(&options);
     options.lease_duration_ms = LEASE_MS;
@@ -38,7 +38,7 @@ static int set_up(void **state)
 {
     struct fixture *f = calloc(1, sizeof(*f));
 
-    folder_make(&f->folder);
+    temp_dir_make(&f->dir);
     f->id = ddblock_id_string("lock");
     open_store(f, 0);
     open_store(f, 1);
@@ -57,7 +57,7 @@ static int tear_down(void **state)
         ddblock_client_close(f->clients[i]);
         ddblock_store_close(f->stores[i]);
     }
-    folder_remove(&f->folder);
+    temp_dir_remove(&f->dir);
     free(f);
     return 0;
 }

@@ -97,7 +97,7 @@ TEST_WITH(a_release_that_comes_just_before_the_store_is_closed_frees_the_lock, s
     assert_int_equal(sem_post(&go_on), 0);
     assert_int_equal(pthread_join(thread, NULL), 0);
     ddblock_file_options_init(&options);
-    options.path = f->folder.file;
+    options.path = f->dir.file;
     assert_int_equal(ddblock_store_open_file(&options, &f->store, NULL), DDBLOCK_OK);
     assert_int_equal(ddblock_show(f->store, &f->id, &info, NULL), DDBLOCK_OK);
     assert_int_equal(info.kind, DDBLOCK_ITEM_RELEASED);

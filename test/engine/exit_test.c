@@ -7,8 +7,8 @@
 
 #include "ddblock/ddblock.h"
 #include "support/certificate.h"
-#include "support/folder.h"
 #include "support/http_server.h"
+#include "support/temp_dir.h"
 
 enum { PROGRAMS = 40, LOCKS = 24, STAGGER_US = 300 };
 
@@ -81,18 +81,18 @@ TEST(a_program_may_end_while_requests_are_under_way)
 {
     struct http_server_options options = {0};
     struct place place = {0};
-    struct folder folder;
+    struct temp_dir dir;
     char with_key[200];
     pid_t programs[PROGRAMS];
     int status = 0;
     int pipe_end;
 
     fork_programs(programs, &pipe_end);
-    folder_make(&folder);
-    (void)snprintf(with_key, sizeof(with_key), "%s/key.pem", folder.path);
-    certificate_make("IP:127.0.0.1", folder.file, with_key);
+    temp_dir_make(&dir);
+    (void)snprintf(with_key, sizeof(with_key), "%s/key.pem", dir.path);
+    certificate_make("IP:127.0.0.1", dir.file, with_key);
     options.certificate_file = with_key;
-    (void)snprintf(place.ca_file, sizeof(place.ca_file), "%s", folder.file);
+    (void)snprintf(place.ca_file, sizeof(place.ca_file), "%s", dir.file);
     for (int i = 0; i < PROGRAMS; i++) { /* one after the other, or they would be too slow */
         struct http_server *server = http_server_start(&options);
 
@@ -104,5 +104,5 @@ TEST(a_program_may_end_while_requests_are_under_way)
         http_server_stop(server);
     }
     (void)close(pipe_end);
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
 }

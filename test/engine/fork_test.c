@@ -11,7 +11,7 @@
 
 #include "ddblock/ddblock.h"
 #include "support/child.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 /* How a child says that the system does not allow what it has to do. */
 enum { NOT_ALLOWED = 77 };
@@ -139,10 +139,10 @@ static void expect_own_descriptors_kept(const char *path)
 
 TEST(a_child_keeps_its_own_descriptors)
 {
-    struct folder folder;
+    struct temp_dir dir;
 
     expect_own_descriptors_kept(NULL);
-    folder_make(&folder);
-    expect_own_descriptors_kept(folder.file);
-    folder_remove(&folder);
+    temp_dir_make(&dir);
+    expect_own_descriptors_kept(dir.file);
+    temp_dir_remove(&dir);
 }

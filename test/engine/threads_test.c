@@ -107,20 +107,20 @@ TEST(in_memory)
 
 TEST(in_a_file)
 {
-    char folder[] = "/tmp/ddblock-threads-XXXXXX";
+    char dir[] = "/tmp/ddblock-threads-XXXXXX";
     char path[128];
     char command[160];
     ddblock_file_options options;
     ddblock_store *store = NULL;
 
-    assert_non_null(mkdtemp(folder));
-    (void)snprintf(path, sizeof(path), "%s/locks", folder);
+    assert_non_null(mkdtemp(dir));
+    (void)snprintf(path, sizeof(path), "%s/locks", dir);
     ddblock_file_options_init(&options);
     options.path = path;
     assert_int_equal(ddblock_store_open_file(&options, &store, NULL), DDBLOCK_OK);
     contend(store);
     ddblock_store_close(store);
-    (void)snprintf(command, sizeof(command), "rm -r %s", folder);
+    (void)snprintf(command, sizeof(command), "rm -r %s", dir);
     assert_int_equal(system(command), 0);
 }
 

@@ -231,5 +231,5 @@ TEST_WITH_EACH(nothing_is_lost_in_a_storm, memory, file, tear_down)
 {
     struct fixture *f = *state;
 
-    storm(f->store, 8, f->folder.path[0] != '\0' ? 200 : 4000);
+    storm(f->store, 8, f->dir.path[0] != '\0' ? 200 : 4000);
 }

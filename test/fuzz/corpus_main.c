@@ -8,7 +8,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static int run_file(const char *folder, const char *name)
+static int run_file(const char *dir, const char *name)
 {
     /* On the heap and of the exact size, so that AddressSanitizer sees a byte too far. */
     char path[1024];
@@ -17,7 +17,7 @@ static int run_file(const char *folder, const char *name)
     long size = 0;
     int failed = 1;
 
-    (void)snprintf(path, sizeof(path), "%s/%s", folder, name);
+    (void)snprintf(path, sizeof(path), "%s/%s", dir, name);
     file = fopen(path, "rb");
     if (file == NULL) {
         return 1;
@@ -37,15 +37,15 @@ static int run_file(const char *folder, const char *name)
 
 int main(int argc, char **argv)
 {
-    DIR *folder = argc == 2 ? opendir(argv[1]) : NULL;
+    DIR *dir = argc == 2 ? opendir(argv[1]) : NULL;
     struct dirent *entry;
     int files = 0;
 
-    if (folder == NULL) {
+    if (dir == NULL) {
         (void)fprintf(stderr, "usage: %s CORPUS\n", argv[0]);
         return 64;
     }
-    while ((entry = readdir(folder)) != NULL) {
+    while ((entry = readdir(dir)) != NULL) {
         if (entry->d_name[0] != '.') {
             files++;
             if (run_file(argv[1], entry->d_name) != 0) {
@@ -54,6 +54,6 @@ int main(int argc, char **argv)
             }
         }
     }
-    (void)closedir(folder);
+    (void)closedir(dir);
     return files > 0 ? 0 : 1;
 }

@@ -13,7 +13,7 @@ setup() {
     cp "$built" "$ROOT/ddblock"
     as_root=()
     [ "$(id -u)" -eq 0 ] || as_root=(--map-root-user)
-    unshare "${as_root[@]}" --root="$ROOT" /ddblock --version || skip "no other root folder is allowed here"
+    unshare "${as_root[@]}" --root="$ROOT" /ddblock --version || skip "no other root directory is allowed here"
     unset DDBLOCK_CONFIG XDG_STATE_HOME HOME
 }
 

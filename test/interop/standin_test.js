@@ -114,11 +114,11 @@ async function useLocks(where, record)
 
 test("the tool and the npm client", sides.options(1), async t =>
 {
-    const folder = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-standin-"));
-    const record = path.join(folder, "record");
+    const dir = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-standin-"));
+    const record = path.join(dir, "record");
     const standin = await startStandin(t, ["0", "0", record]);
 
-    t.after(() => fs.rmSync(folder, { recursive: true }));
+    t.after(() => fs.rmSync(dir, { recursive: true }));
     t.after(sides.endAll);
     await useLocks(standin, record);
     const requests = requestsOf(record);

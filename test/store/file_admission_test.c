@@ -14,7 +14,7 @@
 #include "ddblock/ddblock.h"
 #include "store/file/log.h"
 #include "store/file/waiters.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 enum { PLACES_BEGIN = 256 * 1024, WAIT_MS = 200 };
 
@@ -89,9 +89,9 @@ static int set_up(void **state)
     ddblock_file_options options;
     char life[PATH_MAX];
 
-    assert_int_equal(folder_set_up(state), 0);
+    assert_int_equal(temp_dir_set_up(state), 0);
     ddblock_file_options_init(&options);
-    options.path = ((struct folder *)*state)->file;
+    options.path = ((struct temp_dir *)*state)->file;
     assert_int_equal(ddblock_store_open_file(&options, &store, NULL), DDBLOCK_OK);
     holder = open_client(600000);
     assert_int_equal(ddblock_acquire(holder, &id, NULL, &held, NULL), DDBLOCK_OK);
@@ -109,7 +109,7 @@ static int tear_down(void **state)
     ddblock_store_close(store);
     (void)close(places);
     (void)close(admissions);
-    return folder_tear_down(state);
+    return temp_dir_tear_down(state);
 }
 
 TEST_WITH(a_waiter_too_many_is_refused_with_the_reason, set_up, tear_down)

@@ -11,7 +11,7 @@
 
 #include "support/child.h"
 #include "support/file_worker.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 static atomic_bool sync_fails;
 
@@ -56,11 +56,11 @@ static int child_meets_a_full_disk(const char *path, int output)
     return token == 2 ? 0 : 7;
 }
 
-TEST_WITH(a_full_disk_gives_no_lock, folder_set_up, folder_tear_down)
+TEST_WITH(a_full_disk_gives_no_lock, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
 
-    assert_int_equal(child_status(worker_fork(child_meets_a_full_disk, folder->file, -1)), 0);
+    assert_int_equal(child_status(worker_fork(child_meets_a_full_disk, dir->file, -1)), 0);
 }
 
 /* Stands in for the system's, which SQLite calls: fails while sync_fails. */
@@ -91,18 +91,18 @@ static int child_cannot_sync(const char *path, int output)
 }
 
 /* The doubt is real: what SQLite said was not committed is found committed later. */
-TEST_WITH(a_commit_that_was_not_synced_may_come_to_life, folder_set_up, folder_tear_down)
+TEST_WITH(a_commit_that_was_not_synced_may_come_to_life, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     struct worker worker;
     struct outcome outcome;
     struct guid guid;
     int ends[2];
 
     assert_int_equal(pipe(ends), 0);
-    assert_int_equal(child_status(worker_fork(child_cannot_sync, folder->file, ends[1])), 0);
+    assert_int_equal(child_status(worker_fork(child_cannot_sync, dir->file, ends[1])), 0);
     assert_int_equal(read(ends[0], &guid, sizeof(guid)), sizeof(guid));
-    assert_true(worker_start(&worker, folder->file));
+    assert_true(worker_start(&worker, dir->file));
     outcome = worker_try(&worker);
     assert_int_equal(outcome.kind, OUTCOME_REFUSED);
     assert_true(foreign_guid_is(&outcome.record.guid, &guid));

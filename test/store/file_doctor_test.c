@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "store/file/error.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 /* The type that the file system reports; 0: the real one. */
 static uint32_t file_system;
@@ -67,47 +67,47 @@ static void expect(const char *path, ddblock_status status, const char *const wo
 static int set_up(void **state)
 {
     file_system = 0;
-    return folder_set_up(state);
+    return temp_dir_set_up(state);
 }
 
-TEST_WITH(a_file_before_its_first_lock, set_up, folder_tear_down)
+TEST_WITH(a_file_before_its_first_lock, set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
 
-    expect(folder->file, DDBLOCK_OK, WORDS("good place: ", "note file: ", "does not exist yet"));
-    folder_write(folder, "");
-    expect(folder->file, DDBLOCK_OK, WORDS("good place: ", "is still empty"));
-    assert_int_equal(chmod(folder->file, 0666), 0);
-    expect(folder->file, DDBLOCK_OK, WORDS("is still empty", "note rights: everybody can write"));
+    expect(dir->file, DDBLOCK_OK, WORDS("good place: ", "note file: ", "does not exist yet"));
+    temp_dir_write(dir, "");
+    expect(dir->file, DDBLOCK_OK, WORDS("good place: ", "is still empty"));
+    assert_int_equal(chmod(dir->file, 0666), 0);
+    expect(dir->file, DDBLOCK_OK, WORDS("is still empty", "note rights: everybody can write"));
 }
 
-TEST_WITH(places_that_cannot_be, set_up, folder_tear_down)
+TEST_WITH(places_that_cannot_be, set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     char path[500];
 
-    (void)snprintf(path, sizeof(path), "%s/none/locks", folder->path);
+    (void)snprintf(path, sizeof(path), "%s/none/locks", dir->path);
     expect(path, DDBLOCK_UNAVAILABLE, WORDS("bad place: ", "No such file or directory; create it"));
-    folder_write(folder, "no locks");
-    (void)snprintf(path, sizeof(path), "%s/none/locks", folder->file);
+    temp_dir_write(dir, "no locks");
+    (void)snprintf(path, sizeof(path), "%s/none/locks", dir->file);
     expect(path, DDBLOCK_UNAVAILABLE, WORDS("bad place: ", "Not a directory\n"));
-    (void)snprintf(path, sizeof(path), "%s/%0300d", folder->path, 7);
+    (void)snprintf(path, sizeof(path), "%s/%0300d", dir->path, 7);
     expect(path, DDBLOCK_INVALID, WORDS("good place: ", "bad file: ", "File name too long"));
-    expect(folder->path, DDBLOCK_INVALID, WORDS("bad file: ", "is a directory"));
+    expect(dir->path, DDBLOCK_INVALID, WORDS("bad file: ", "is a directory"));
 }
 
 /* The first thing that is bad is the one that is returned. */
-TEST_WITH(another_machines_file_system, set_up, folder_tear_down)
+TEST_WITH(another_machines_file_system, set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     ddblock_file_options options;
     ddblock_error error = {0};
 
-    folder_write(folder, "no locks");
+    temp_dir_write(dir, "no locks");
     file_system = 0x6969;
-    expect(folder->file, DDBLOCK_INVALID, WORDS("bad place: ", "is on NFS", "bad file: "));
+    expect(dir->file, DDBLOCK_INVALID, WORDS("bad place: ", "is on NFS", "bad file: "));
     ddblock_file_options_init(&options);
-    options.path = folder->file;
+    options.path = dir->file;
     assert_int_equal(ddblock_file_examine(&options, NULL, NULL, &error), DDBLOCK_INVALID);
     assert_non_null(strstr(error.message, "is on NFS"));
 }
@@ -121,15 +121,15 @@ static void note(void *user, ddblock_log_level level, const char *message)
 
 /* Files of earlier versions continue to work, with a warning: jobs of one machine have relied on
  * them. */
-TEST_WITH(no_new_lock_files_on_another_machines_file_system, set_up, folder_tear_down)
+TEST_WITH(no_new_lock_files_on_another_machines_file_system, set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     int warnings = 0;
     ddblock_store *store = NULL;
     ddblock_file_options options;
 
     ddblock_file_options_init(&options);
-    options.path = folder->file;
+    options.path = dir->file;
     options.log = note;
     options.log_user = &warnings;
     file_system = 0x6969;
@@ -147,28 +147,28 @@ TEST_WITH(no_new_lock_files_on_another_machines_file_system, set_up, folder_tear
     assert_int_equal(warnings, 1);
 }
 
-TEST_WITH(a_file_with_two_names, set_up, folder_tear_down)
+TEST_WITH(a_file_with_two_names, set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     char second[160];
 
-    folder_write(folder, "");
-    (void)snprintf(second, sizeof(second), "%s-too", folder->file);
-    assert_int_equal(link(folder->file, second), 0);
-    expect(folder->file, DDBLOCK_INVALID, WORDS("good place: ", "bad file: ", "a hard link"));
+    temp_dir_write(dir, "");
+    (void)snprintf(second, sizeof(second), "%s-too", dir->file);
+    assert_int_equal(link(dir->file, second), 0);
+    expect(dir->file, DDBLOCK_INVALID, WORDS("good place: ", "bad file: ", "a hard link"));
 }
 
 /* access(2) asks for the real user: not for root. */
-TEST_WITH(a_folder_that_is_not_ours, set_up, folder_tear_down)
+TEST_WITH(a_directory_that_is_not_ours, set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     bool is_root = getuid() == 0;
 
-    assert_int_equal(chmod(folder->path, 0555), 0);
+    assert_int_equal(chmod(dir->path, 0555), 0);
     assert_true(!is_root || setresuid(65534, 65534, 0) == 0);
-    expect(folder->file, DDBLOCK_DENIED, WORDS("bad place: its directory is not writable"));
+    expect(dir->file, DDBLOCK_DENIED, WORDS("bad place: its directory is not writable"));
     assert_true(!is_root || setresuid(0, 0, 0) == 0);
-    assert_int_equal(chmod(folder->path, 0700), 0);
+    assert_int_equal(chmod(dir->path, 0700), 0);
 }
 
 TEST(what_to_examine_must_be_told)
@@ -215,7 +215,7 @@ TEST(what_codes_of_sqlite_mean)
     assert_int_equal(file_errno_status(EIO), DDBLOCK_UNAVAILABLE);
 }
 
-TEST_WITH(shared_file_systems_are_named_with_what_to_use_instead, set_up, folder_tear_down)
+TEST_WITH(shared_file_systems_are_named_with_what_to_use_instead, set_up, temp_dir_tear_down)
 {
     static const struct {
         uint32_t type;
@@ -227,10 +227,10 @@ TEST_WITH(shared_file_systems_are_named_with_what_to_use_instead, set_up, folder
                  {0x01161970, "GFS2"},
                  {0x7461636F, "OCFS2"},
                  {0x6B414653, "AFS"}};
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
 
     for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
         file_system = kinds[i].type;
-        expect(folder->file, DDBLOCK_INVALID, WORDS("bad place: ", kinds[i].name, "or a table"));
+        expect(dir->file, DDBLOCK_INVALID, WORDS("bad place: ", kinds[i].name, "or a table"));
     }
 }

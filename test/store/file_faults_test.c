@@ -10,7 +10,7 @@
 
 #include "base/clock.h"
 #include "store/open.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 typedef ssize_t read_function(int fd, void *target, size_t size, off_t offset);
 typedef ssize_t write_function(int fd, const void *data, size_t size, off_t offset);
@@ -87,7 +87,7 @@ static sqlite3_syscall_ptr replace(const char *name, sqlite3_syscall_ptr functio
 }
 
 struct fixture {
-    struct folder folder;
+    struct temp_dir dir;
     struct store *store;
     struct lock_id ids[2];
     struct request asks[2];
@@ -98,7 +98,7 @@ static ddblock_status open_store(struct fixture *f, ddblock_error *error)
     ddblock_file_options options;
 
     ddblock_file_options_init(&options);
-    options.path = f->folder.file;
+    options.path = f->dir.file;
     return store_file_open(&options, &f->store, error);
 }
 
@@ -107,7 +107,7 @@ static int set_up(void **state)
     struct fixture *f = calloc(1, sizeof(*f));
 
     memset(&faults, 0, sizeof(faults));
-    folder_make(&f->folder);
+    temp_dir_make(&f->dir);
     for (size_t i = 0; i < 2; i++) {
         f->ids[i].partition =
             (struct lock_key){DDBLOCK_KEY_STRING, bytes_from(i == 0 ? "a" : "b", 1)};
@@ -124,7 +124,7 @@ static int tear_down(void **state)
 
     memset(&faults, 0, sizeof(faults));
     store_destroy(f->store, false);
-    folder_remove(&f->folder);
+    temp_dir_remove(&f->dir);
     free(f);
     return 0;
 }
@@ -154,7 +154,7 @@ static void outdate_cache(struct fixture *f)
 {
     sqlite3 *db = NULL;
 
-    assert_int_equal(sqlite3_open(f->folder.file, &db), SQLITE_OK);
+    assert_int_equal(sqlite3_open(f->dir.file, &db), SQLITE_OK);
     assert_int_equal(sqlite3_exec(db, "UPDATE locks SET owner = 'p'", NULL, NULL, NULL), SQLITE_OK);
     assert_int_equal(sqlite3_close(db), SQLITE_OK);
 }
@@ -169,9 +169,9 @@ static void open_with_faults(struct fixture *f, const char *content, ddblock_sta
     do {
         ddblock_error error = {0};
 
-        folder_remove(&f->folder); /* with the log */
-        folder_make(&f->folder);
-        folder_write(&f->folder, content);
+        temp_dir_remove(&f->dir); /* with the log */
+        temp_dir_make(&f->dir);
+        temp_dir_write(&f->dir, content);
         faults.call = k++;
         status = open_store(f, &error);
         if (status != expected && status != DDBLOCK_UNAVAILABLE) {
@@ -211,7 +211,7 @@ TEST_WITH(when_a_commit_fails_what_was_written_is_in_doubt, set_up, tear_down)
 }
 
 /* Linux protects files there by sysctl fs.protected_regular, from root too. */
-TEST_WITH(somebody_elses_file_in_a_folder_like_tmp, set_up, tear_down)
+TEST_WITH(somebody_elses_file_in_a_directory_like_tmp, set_up, tear_down)
 {
     struct fixture *f = *state;
     struct store_reply reply;
@@ -269,7 +269,7 @@ TEST_WITH(a_read_waits_for_a_repair, set_up, tear_down)
     assert_int_equal(open_store(f, NULL), DDBLOCK_OK);
     submit(f, 0);
     assert_int_equal(await(f, 0).outcome.kind, OUTCOME_APPLIED);
-    (void)snprintf(index, sizeof(index), "%s-shm", f->folder.file);
+    (void)snprintf(index, sizeof(index), "%s-shm", f->dir.file);
     fd = open(index, O_RDWR | O_CLOEXEC);
     assert_int_equal(pwrite(fd, garbage, sizeof(garbage), 0), sizeof(garbage));
     assert_int_equal(close(fd), 0);

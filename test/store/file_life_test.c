@@ -13,17 +13,17 @@
 #include "store/file/life.h"
 #include "store/open.h"
 #include "support/child.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 static const struct lock_id id = {.partition = {DDBLOCK_KEY_STRING, {(const uint8_t *)"a", 1}}};
 
-static struct store *open_store(const struct folder *folder, ddblock_life life)
+static struct store *open_store(const struct temp_dir *dir, ddblock_life life)
 {
     struct store *store = NULL;
     ddblock_file_options options;
 
     ddblock_file_options_init(&options);
-    options.path = folder->file;
+    options.path = dir->file;
     options.life = life;
     return store_file_open(&options, &store, NULL) == DDBLOCK_OK ? store : NULL;
 }
@@ -110,14 +110,14 @@ struct holder {
     bool hands_over;
 };
 
-static void hold_and_die(const struct folder *folder, struct holder holder)
+static void hold_and_die(const struct temp_dir *dir, struct holder holder)
 {
     pid_t child = fork();
     int status = 0;
 
     assert_true(child >= 0);
     if (child == 0) {
-        struct store *store = open_store(folder, holder.life);
+        struct store *store = open_store(dir, holder.life);
         struct guid guid = acquire_as(store, holder.kind, holder.unattended);
 
         if (holder.renews) {
@@ -132,55 +132,55 @@ static void hold_and_die(const struct folder *folder, struct holder holder)
     assert_int_equal(status, 0);
 }
 
-static bool is_abandoned_after(const struct folder *folder, struct holder holder)
+static bool is_abandoned_after(const struct temp_dir *dir, struct holder holder)
 {
     struct store *store;
     bool abandoned;
 
-    hold_and_die(folder, holder);
-    store = open_store(folder, DDBLOCK_LIFE_PROCESS);
+    hold_and_die(dir, holder);
+    store = open_store(dir, DDBLOCK_LIFE_PROCESS);
     abandoned = look(store).abandoned;
     store_destroy(store, false);
     return abandoned;
 }
 
-TEST_WITH(a_dead_holder_has_abandoned_its_lock, folder_set_up, folder_tear_down)
+TEST_WITH(a_dead_holder_has_abandoned_its_lock, temp_dir_set_up, temp_dir_tear_down)
 {
     assert_true(is_abandoned_after(*state, (struct holder){.kind = REQUEST_ACQUIRE}));
 }
 
-TEST_WITH(so_has_one_that_had_renewed_it, folder_set_up, folder_tear_down)
+TEST_WITH(so_has_one_that_had_renewed_it, temp_dir_set_up, temp_dir_tear_down)
 {
     assert_true(
         is_abandoned_after(*state, (struct holder){.kind = REQUEST_ACQUIRE, .renews = true}));
 }
 
-TEST_WITH(who_works_for_others_leaves_it_to_the_lease, folder_set_up, folder_tear_down)
+TEST_WITH(who_works_for_others_leaves_it_to_the_lease, temp_dir_set_up, temp_dir_tear_down)
 {
     assert_false(is_abandoned_after(
         *state, (struct holder){.kind = REQUEST_ACQUIRE, .life = DDBLOCK_LIFE_LEASE}));
 }
 
-TEST_WITH(a_lock_that_was_handed_over_is_not_abandoned, folder_set_up, folder_tear_down)
+TEST_WITH(a_lock_that_was_handed_over_is_not_abandoned, temp_dir_set_up, temp_dir_tear_down)
 {
     assert_false(
         is_abandoned_after(*state, (struct holder){.kind = REQUEST_ACQUIRE, .hands_over = true}));
 }
 
-TEST_WITH(a_lock_that_fails_closed_is_never_abandoned, folder_set_up, folder_tear_down)
+TEST_WITH(a_lock_that_fails_closed_is_never_abandoned, temp_dir_set_up, temp_dir_tear_down)
 {
     assert_false(is_abandoned_after(*state, (struct holder){.kind = REQUEST_ACQUIRE_CLOSED}));
 }
 
 /* Its program may have called exec to do the work. */
-TEST_WITH(a_lock_without_heartbeats_is_left_to_its_lease, folder_set_up, folder_tear_down)
+TEST_WITH(a_lock_without_heartbeats_is_left_to_its_lease, temp_dir_set_up, temp_dir_tear_down)
 {
     struct holder holder = {.kind = REQUEST_ACQUIRE, .unattended = true};
 
     assert_false(is_abandoned_after(*state, holder));
 }
 
-TEST_WITH(a_living_holder_has_its_lease, folder_set_up, folder_tear_down)
+TEST_WITH(a_living_holder_has_its_lease, temp_dir_set_up, temp_dir_tear_down)
 {
     struct store *holder = open_store(*state, DDBLOCK_LIFE_PROCESS);
     struct store *other = open_store(*state, DDBLOCK_LIFE_PROCESS);
@@ -196,33 +196,33 @@ TEST_WITH(a_living_holder_has_its_lease, folder_set_up, folder_tear_down)
 }
 
 /* Without the file, with another one in its place, or with a copy of it, nothing is known. */
-TEST_WITH(a_file_that_is_not_the_holders_says_nothing, folder_set_up, folder_tear_down)
+TEST_WITH(a_file_that_is_not_the_holders_says_nothing, temp_dir_set_up, temp_dir_tear_down)
 {
     static const char *const changes[] = {"rm %s-life", "cp %s-life x && mv x %s-life",
                                           ": >%s-life"};
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     char command[400];
 
     for (size_t i = 0; i < sizeof(changes) / sizeof(changes[0]); i++) {
         struct store *store;
 
-        hold_and_die(folder, (struct holder){.kind = REQUEST_ACQUIRE});
-        (void)snprintf(command, sizeof(command), "cd %s; ", folder->path);
+        hold_and_die(dir, (struct holder){.kind = REQUEST_ACQUIRE});
+        (void)snprintf(command, sizeof(command), "cd %s; ", dir->path);
         /* NOLINTNEXTLINE: the formats are those above */
         (void)snprintf(command + strlen(command), sizeof(command) - strlen(command), changes[i],
-                       folder->file, folder->file);
+                       dir->file, dir->file);
         assert_int_equal(system(command), 0);
-        store = open_store(folder, DDBLOCK_LIFE_PROCESS);
+        store = open_store(dir, DDBLOCK_LIFE_PROCESS);
         assert_false(look(store).abandoned);
         (void)take_over(store);
         store_destroy(store, false);
-        (void)snprintf(command, sizeof(command), "rm %s*", folder->file);
+        (void)snprintf(command, sizeof(command), "rm %s*", dir->file);
         assert_int_equal(system(command), 0);
     }
 }
 
 /* The holder dies, a process that it started lives on. Returns the process. */
-static pid_t hold_by_command(const struct folder *folder)
+static pid_t hold_by_command(const struct temp_dir *dir)
 {
     int fds[2];
     pid_t holder;
@@ -232,7 +232,7 @@ static pid_t hold_by_command(const struct folder *folder)
     holder = fork();
     assert_true(holder >= 0);
     if (holder == 0) {
-        struct store *store = open_store(folder, DDBLOCK_LIFE_COMMAND);
+        struct store *store = open_store(dir, DDBLOCK_LIFE_COMMAND);
         int life_fd = store->operations->life_fd(store);
 
         (void)acquire(store, REQUEST_ACQUIRE);
@@ -251,27 +251,28 @@ static pid_t hold_by_command(const struct folder *folder)
 }
 
 /* A command has no descriptor then, by which it could show that it lives. */
-TEST_WITH(without_a_descriptor_for_commands_the_lease_decides, folder_set_up, folder_tear_down)
+TEST_WITH(without_a_descriptor_for_commands_the_lease_decides, temp_dir_set_up, temp_dir_tear_down)
 {
-    const struct folder *folder = *state;
+    const struct temp_dir *dir = *state;
     char life[300];
     struct store *holder;
     struct store *store;
 
-    (void)snprintf(life, sizeof(life), "%s-life", folder->file);
+    (void)snprintf(life, sizeof(life), "%s-life", dir->file);
     assert_int_equal(mkdir(life, 0700), 0);
-    holder = open_store(folder, DDBLOCK_LIFE_COMMAND);
+    holder = open_store(dir, DDBLOCK_LIFE_COMMAND);
     assert_int_equal(holder->operations->life_fd(holder), -1);
     assert_int_equal(rmdir(life), 0);
     (void)acquire(holder, REQUEST_ACQUIRE);
     store_destroy(holder, false); /* as if it had died */
-    store = open_store(folder, DDBLOCK_LIFE_PROCESS);
+    store = open_store(dir, DDBLOCK_LIFE_PROCESS);
     assert_false(look(store).abandoned);
     store_destroy(store, false);
 }
 
 /* For example, it was stopped until its lease had ended. */
-TEST_WITH(a_holder_that_runs_commands_can_take_over_from_itself, folder_set_up, folder_tear_down)
+TEST_WITH(a_holder_that_runs_commands_can_take_over_from_itself, temp_dir_set_up,
+          temp_dir_tear_down)
 {
     struct store *holder = open_store(*state, DDBLOCK_LIFE_COMMAND);
     struct store *other = open_store(*state, DDBLOCK_LIFE_PROCESS);
@@ -285,7 +286,7 @@ TEST_WITH(a_holder_that_runs_commands_can_take_over_from_itself, folder_set_up, 
 }
 
 /* No release got through, while the program that ran the command lives on. */
-TEST_WITH(a_lock_that_its_holder_has_done_with_is_abandoned, folder_set_up, folder_tear_down)
+TEST_WITH(a_lock_that_its_holder_has_done_with_is_abandoned, temp_dir_set_up, temp_dir_tear_down)
 {
     struct store *holder = open_store(*state, DDBLOCK_LIFE_COMMAND);
     struct store *other = open_store(*state, DDBLOCK_LIFE_PROCESS);
@@ -309,7 +310,7 @@ static void let_writes_fail(bool fail)
     (void)setrlimit(RLIMIT_FSIZE, &limit);
 }
 
-TEST_WITH(a_holder_that_cannot_write_does_not_look_dead, folder_set_up, folder_tear_down)
+TEST_WITH(a_holder_that_cannot_write_does_not_look_dead, temp_dir_set_up, temp_dir_tear_down)
 {
     struct store *holder = open_store(*state, DDBLOCK_LIFE_PROCESS);
     struct store *other = open_store(*state, DDBLOCK_LIFE_PROCESS);
@@ -326,16 +327,16 @@ TEST_WITH(a_holder_that_cannot_write_does_not_look_dead, folder_set_up, folder_t
     store_destroy(holder, false);
 }
 
-TEST_WITH(a_failed_entry_leaves_no_command_unguarded, folder_set_up, folder_tear_down)
+TEST_WITH(a_failed_entry_leaves_no_command_unguarded, temp_dir_set_up, temp_dir_tear_down)
 {
-    const struct folder *folder = *state;
+    const struct temp_dir *dir = *state;
     const struct record first = {.kind = RECORD_FAIL_OPEN, .guid = {.size = 16, .bytes = {1}}};
     const struct record second = {.kind = RECORD_FAIL_OPEN, .guid = {.size = 16, .bytes = {2}}};
-    struct file_life *other = file_life_open(folder->file, DDBLOCK_LIFE_PROCESS, true);
+    struct file_life *other = file_life_open(dir->file, DDBLOCK_LIFE_PROCESS, true);
 
-    store_destroy(open_store(folder, DDBLOCK_LIFE_PROCESS), false); /* creates the lock file */
+    store_destroy(open_store(dir, DDBLOCK_LIFE_PROCESS), false); /* creates the lock file */
     for (int handed_out = 0; handed_out < 2; handed_out++) {
-        struct file_life *life = file_life_open(folder->file, DDBLOCK_LIFE_COMMAND, true);
+        struct file_life *life = file_life_open(dir->file, DDBLOCK_LIFE_COMMAND, true);
         bool may_write;
 
         file_life_offer_fd(life);
@@ -356,7 +357,7 @@ TEST_WITH(a_failed_entry_leaves_no_command_unguarded, folder_set_up, folder_tear
 }
 
 /* Its entry would say that the process that adopts it is dead. */
-TEST_WITH(a_lock_whose_entry_cannot_be_cleared_is_not_exported, folder_set_up, folder_tear_down)
+TEST_WITH(a_lock_whose_entry_cannot_be_cleared_is_not_exported, temp_dir_set_up, temp_dir_tear_down)
 {
     ddblock_id name = ddblock_id_string("a");
     char text[DDBLOCK_EXPORT_SIZE];
@@ -367,7 +368,7 @@ TEST_WITH(a_lock_whose_entry_cannot_be_cleared_is_not_exported, folder_set_up, f
     ddblock_status status;
 
     ddblock_file_options_init(&options);
-    options.path = ((struct folder *)*state)->file;
+    options.path = ((struct temp_dir *)*state)->file;
     assert_int_equal(ddblock_store_open_file(&options, &store, NULL), DDBLOCK_OK);
     assert_int_equal(ddblock_client_open(store, NULL, &client, NULL), DDBLOCK_OK);
     assert_int_equal(ddblock_acquire(client, &name, NULL, &lock, NULL), DDBLOCK_OK);
@@ -385,7 +386,7 @@ static void post(void *semaphore)
     (void)sem_post(semaphore);
 }
 
-TEST_WITH(a_command_keeps_the_lock_of_its_dead_holder, folder_set_up, folder_tear_down)
+TEST_WITH(a_command_keeps_the_lock_of_its_dead_holder, temp_dir_set_up, temp_dir_tear_down)
 {
     pid_t command = hold_by_command(*state);
     struct store *store = open_store(*state, DDBLOCK_LIFE_PROCESS);
@@ -407,7 +408,8 @@ TEST_WITH(a_command_keeps_the_lock_of_its_dead_holder, folder_set_up, folder_tea
     store_destroy(store, false);
 }
 
-TEST_WITH(a_release_between_the_reply_and_the_watch_is_reported, folder_set_up, folder_tear_down)
+TEST_WITH(a_release_between_the_reply_and_the_watch_is_reported, temp_dir_set_up,
+          temp_dir_tear_down)
 {
     struct store *holder = open_store(*state, DDBLOCK_LIFE_PROCESS);
     struct store *store = open_store(*state, DDBLOCK_LIFE_PROCESS);
@@ -431,7 +433,7 @@ TEST_WITH(a_release_between_the_reply_and_the_watch_is_reported, folder_set_up, 
     store_destroy(store, false);
 }
 
-TEST_WITH(a_release_is_told, folder_set_up, folder_tear_down)
+TEST_WITH(a_release_is_told, temp_dir_set_up, temp_dir_tear_down)
 {
     struct store *holder = open_store(*state, DDBLOCK_LIFE_PROCESS);
     struct store *store = open_store(*state, DDBLOCK_LIFE_PROCESS);

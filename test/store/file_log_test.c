@@ -16,7 +16,7 @@
 #include "base/clock.h"
 #include "store/file/log.h"
 #include "store/open.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 typedef ssize_t write_function(int fd, const void *data, size_t size, off_t offset);
 
@@ -87,7 +87,7 @@ static void replace(const char *name, sqlite3_syscall_ptr function)
 }
 
 struct fixture {
-    struct folder folder;
+    struct temp_dir dir;
     struct store *store;
 };
 
@@ -97,7 +97,7 @@ static struct store *open_store(const struct fixture *f)
     ddblock_file_options options;
 
     ddblock_file_options_init(&options);
-    options.path = f->folder.file;
+    options.path = f->dir.file;
     assert_int_equal(store_file_open(&options, &store, NULL), DDBLOCK_OK);
     return store;
 }
@@ -106,7 +106,7 @@ static int set_up(void **state)
 {
     struct fixture *f = calloc(1, sizeof(*f));
 
-    folder_make(&f->folder);
+    temp_dir_make(&f->dir);
     f->store = open_store(f);
     *state = f;
     return 0;
@@ -117,7 +117,7 @@ static int tear_down(void **state)
     struct fixture *f = *state;
 
     store_destroy(f->store, false);
-    folder_remove(&f->folder);
+    temp_dir_remove(&f->dir);
     free(f);
     return 0;
 }
@@ -126,7 +126,7 @@ static sqlite3 *open_plainly(const struct fixture *f)
 {
     sqlite3 *db = NULL;
 
-    assert_int_equal(sqlite3_open(f->folder.file, &db), SQLITE_OK);
+    assert_int_equal(sqlite3_open(f->dir.file, &db), SQLITE_OK);
     (void)sqlite3_db_config(db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, (int *)NULL);
     assert_int_equal(sqlite3_exec(db, "SELECT * FROM locks", NULL, NULL, NULL), SQLITE_OK);
     return db;
@@ -228,7 +228,7 @@ TEST_WITH(nobody_begins_the_log_anew_while_we_copy, set_up, tear_down)
     const char *call = vfs->xGetSystemCall(vfs, "pwrite64") != NULL ? "pwrite64" : "pwrite";
 
     real_write = (write_function *)vfs->xGetSystemCall(vfs, call);
-    rival.path = f->folder.file;
+    rival.path = f->dir.file;
     rival.db = open_plainly(f);
     replace(call, (sqlite3_syscall_ptr)write_beside_rival);
     while (rival.copies == 0) {

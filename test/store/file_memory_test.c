@@ -6,7 +6,7 @@
 #include "base/clock.h"
 #include "base/random.h"
 #include "store/open.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 /* Far more than any of the calls below makes. */
 enum { ALLOCATIONS_MAX = 5000 };
@@ -107,22 +107,22 @@ static void expect_opens_after_all(const char *path)
 
 TEST(opening_fails_cleanly)
 {
-    struct folder folder;
+    struct temp_dir dir;
 
-    folder_make(&folder);
-    expect_opens_after_all(folder.file); /* makes it */
-    expect_opens_after_all(folder.file); /* finds it */
-    folder_remove(&folder);
+    temp_dir_make(&dir);
+    expect_opens_after_all(dir.file); /* makes it */
+    expect_opens_after_all(dir.file); /* finds it */
+    temp_dir_remove(&dir);
 }
 
 /* A lock that was reported as not given is free, and the store continues. */
 TEST(writing_fails_cleanly)
 {
     struct store *store = NULL;
-    struct folder folder;
+    struct temp_dir dir;
     bool all_well = false;
 
-    folder_make(&folder);
+    temp_dir_make(&dir);
     for (int i = 0; !all_well; i++) {
         struct request ask = {.kind = REQUEST_ACQUIRE};
         struct request look = {.kind = REQUEST_READ_LATEST};
@@ -132,7 +132,7 @@ TEST(writing_fails_cleanly)
         char name[32];
 
         assert_true(i < ALLOCATIONS_MAX);
-        assert_int_equal(open_file(folder.file, &store, NULL), DDBLOCK_OK);
+        assert_int_equal(open_file(dir.file, &store, NULL), DDBLOCK_OK);
         snprintf(name, sizeof(name), "lock %d", i);
         id = make_id(name);
         assert_true(random_fill(&ask.fresh, sizeof(ask.fresh)));
@@ -154,7 +154,7 @@ TEST(writing_fails_cleanly)
         store_destroy(store, false);
         lock_id_destroy(id);
     }
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
 }
 
 TEST(reading_fails_cleanly)
@@ -162,11 +162,11 @@ TEST(reading_fails_cleanly)
     struct lock_id *id = make_id("read");
     struct request ask = {.kind = REQUEST_ACQUIRE};
     struct store *store = NULL;
-    struct folder folder;
+    struct temp_dir dir;
     bool all_well = false;
 
-    folder_make(&folder);
-    assert_int_equal(open_file(folder.file, &store, NULL), DDBLOCK_OK);
+    temp_dir_make(&dir);
+    assert_int_equal(open_file(dir.file, &store, NULL), DDBLOCK_OK);
     assert_int_equal(send(store, id, &ask).outcome.kind, OUTCOME_APPLIED);
     store_destroy(store, false);
     for (int i = 0; !all_well; i++) {
@@ -174,7 +174,7 @@ TEST(reading_fails_cleanly)
         struct store_reply reply;
 
         assert_true(i < ALLOCATIONS_MAX);
-        assert_int_equal(open_file(folder.file, &store, NULL), DDBLOCK_OK);
+        assert_int_equal(open_file(dir.file, &store, NULL), DDBLOCK_OK);
         fail_after(i);
         reply = send(store, id, &look);
         all_well = !has_failed;
@@ -188,7 +188,7 @@ TEST(reading_fails_cleanly)
         }
         store_destroy(store, false);
     }
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
     lock_id_destroy(id);
 }
 
@@ -200,11 +200,11 @@ TEST(listing_fails_cleanly)
     struct store *store = NULL;
     struct page page = {0};
     const struct store_request request = {.page = &page, .ask = &ask};
-    struct folder folder;
+    struct temp_dir dir;
     bool all_well = false;
 
-    folder_make(&folder);
-    assert_int_equal(open_file(folder.file, &store, NULL), DDBLOCK_OK);
+    temp_dir_make(&dir);
+    assert_int_equal(open_file(dir.file, &store, NULL), DDBLOCK_OK);
     for (int i = 0; i < LOCKS; i++) {
         struct request acquire = {.kind = REQUEST_ACQUIRE};
         struct lock_id *id = make_id((char[2]){(char)('a' + i), '\0'});
@@ -218,7 +218,7 @@ TEST(listing_fails_cleanly)
         size_t count = 0;
 
         assert_true(i < ALLOCATIONS_MAX);
-        assert_int_equal(open_file(folder.file, &store, NULL), DDBLOCK_OK);
+        assert_int_equal(open_file(dir.file, &store, NULL), DDBLOCK_OK);
         assert_true(page_init(&page, 2));
         fail_after(i);
         reply = submit(store, &request, &ask);
@@ -238,7 +238,7 @@ TEST(listing_fails_cleanly)
         page_finish(&page);
         store_destroy(store, false);
     }
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
 }
 
 static int replace_allocator(void **state)

@@ -14,7 +14,7 @@
 
 #include "store/open.h"
 #include "support/child.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 /* The type that the file system reports; 0: the real one. */
 static uint32_t file_system;
@@ -77,71 +77,71 @@ static void run_sql(const char *path, const char *sql)
 }
 
 /* The file is refused, and it and its directory are as before. */
-static void expect_untouched(const struct folder *folder, const char *part)
+static void expect_untouched(const struct temp_dir *dir, const char *part)
 {
     static char before[65536];
     static char after[65536];
     char beside[160];
-    FILE *file = fopen(folder->file, "r");
+    FILE *file = fopen(dir->file, "r");
     size_t before_size = fread(before, 1, sizeof(before), file);
     size_t after_size;
 
     assert_int_equal(fclose(file), 0);
-    expect_refused(folder->file, DDBLOCK_INVALID, part);
-    file = fopen(folder->file, "r");
+    expect_refused(dir->file, DDBLOCK_INVALID, part);
+    file = fopen(dir->file, "r");
     after_size = fread(after, 1, sizeof(after), file);
     assert_int_equal(fclose(file), 0);
     assert_int_equal(before_size, after_size);
     assert_memory_equal(before, after, before_size);
-    snprintf(beside, sizeof(beside), "%s-wal", folder->file);
+    snprintf(beside, sizeof(beside), "%s-wal", dir->file);
     assert_int_not_equal(access(beside, F_OK), 0);
-    snprintf(beside, sizeof(beside), "%s-shm", folder->file);
+    snprintf(beside, sizeof(beside), "%s-shm", dir->file);
     assert_int_not_equal(access(beside, F_OK), 0);
 }
 
-TEST_WITH(a_file_is_made_for_its_owner_alone, folder_set_up, folder_tear_down)
+TEST_WITH(a_file_is_made_for_its_owner_alone, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     mode_t mask = umask(0);
     struct stat status;
 
-    expect_opens(folder->file);
-    assert_int_equal(stat(folder->file, &status), 0);
+    expect_opens(dir->file);
+    assert_int_equal(stat(dir->file, &status), 0);
     assert_int_equal(status.st_mode & 07777, 0600);
     (void)umask(mask);
-    expect_opens(folder->file);
+    expect_opens(dir->file);
 }
 
-TEST_WITH(an_empty_file_is_taken, folder_set_up, folder_tear_down)
+TEST_WITH(an_empty_file_is_taken, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
 
-    folder_write(folder, "");
-    expect_opens(folder->file);
-    expect_opens(folder->file);
+    temp_dir_write(dir, "");
+    expect_opens(dir->file);
+    expect_opens(dir->file);
 }
 
-TEST_WITH(a_symbolic_link_to_a_file_is_followed, folder_set_up, folder_tear_down)
+TEST_WITH(a_symbolic_link_to_a_file_is_followed, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     char link[160];
 
-    snprintf(link, sizeof(link), "%s-link", folder->file);
-    assert_int_equal(symlink(folder->file, link), 0);
+    snprintf(link, sizeof(link), "%s-link", dir->file);
+    assert_int_equal(symlink(dir->file, link), 0);
     expect_refused(link, DDBLOCK_INVALID, "is a symbolic link to nothing");
-    assert_int_not_equal(access(folder->file, F_OK), 0);
-    expect_opens(folder->file);
+    assert_int_not_equal(access(dir->file, F_OK), 0);
+    expect_opens(dir->file);
     expect_opens(link);
 }
 
-TEST_WITH(names_that_mean_something_to_sqlite_are_files, folder_set_up, folder_tear_down)
+TEST_WITH(names_that_mean_something_to_sqlite_are_files, temp_dir_set_up, temp_dir_tear_down)
 {
     static const char *const names[] = {":memory:", "file:locks?mode=memory", "-"};
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     char home[4096];
 
     assert_non_null(getcwd(home, sizeof(home)));
-    assert_int_equal(chdir(folder->path), 0);
+    assert_int_equal(chdir(dir->path), 0);
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
         expect_opens(names[i]);
         assert_int_equal(access(names[i], F_OK), 0);
@@ -149,108 +149,108 @@ TEST_WITH(names_that_mean_something_to_sqlite_are_files, folder_set_up, folder_t
     assert_int_equal(chdir(home), 0);
 }
 
-TEST_WITH(what_is_no_file_is_refused, folder_set_up, folder_tear_down)
+TEST_WITH(what_is_no_file_is_refused, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     char missing[160];
 
-    snprintf(missing, sizeof(missing), "%s/none/locks", folder->path);
+    snprintf(missing, sizeof(missing), "%s/none/locks", dir->path);
     expect_refused(NULL, DDBLOCK_INVALID, "empty");
     expect_refused("", DDBLOCK_INVALID, "empty");
-    expect_refused(folder->path, DDBLOCK_INVALID, "is a directory");
+    expect_refused(dir->path, DDBLOCK_INVALID, "is a directory");
     expect_refused("/dev/null", DDBLOCK_INVALID, "is a device");
     expect_refused(missing, DDBLOCK_UNAVAILABLE, "directory does not exist");
-    assert_int_equal(mkfifo(folder->file, 0600), 0);
-    expect_refused(folder->file, DDBLOCK_INVALID, "is a named pipe");
-    snprintf(missing, sizeof(missing), "%s/locks", folder->file);
+    assert_int_equal(mkfifo(dir->file, 0600), 0);
+    expect_refused(dir->file, DDBLOCK_INVALID, "is a named pipe");
+    snprintf(missing, sizeof(missing), "%s/locks", dir->file);
     expect_refused(missing, DDBLOCK_UNAVAILABLE, "Not a directory");
 }
 
-TEST_WITH(a_socket_is_refused, folder_set_up, folder_tear_down)
+TEST_WITH(a_socket_is_refused, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     int fd = socket(AF_UNIX, SOCK_STREAM, 0);
 
-    snprintf(address.sun_path, sizeof(address.sun_path), "%.100s", folder->file);
+    snprintf(address.sun_path, sizeof(address.sun_path), "%.100s", dir->file);
     assert_int_equal(bind(fd, (const struct sockaddr *)&address, sizeof(address)), 0);
-    expect_refused(folder->file, DDBLOCK_INVALID, "is a socket");
+    expect_refused(dir->file, DDBLOCK_INVALID, "is a socket");
     assert_int_equal(close(fd), 0);
 }
 
 /* Where the log should be. */
-TEST_WITH(what_stands_in_the_way_is_told, folder_set_up, folder_tear_down)
+TEST_WITH(what_stands_in_the_way_is_told, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     char log[160];
 
-    snprintf(log, sizeof(log), "%s-wal", folder->file);
+    snprintf(log, sizeof(log), "%s-wal", dir->file);
     assert_int_equal(mkdir(log, 0700), 0);
-    expect_refused(folder->file, DDBLOCK_UNAVAILABLE, folder->file);
+    expect_refused(dir->file, DDBLOCK_UNAVAILABLE, dir->file);
 }
 
 /* As on file systems that are not this machine's alone. */
-TEST_WITH(without_shared_memory_there_is_no_store, folder_set_up, folder_tear_down)
+TEST_WITH(without_shared_memory_there_is_no_store, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     sqlite3_vfs *usual = sqlite3_vfs_find(NULL);
 
     assert_int_equal(sqlite3_vfs_register(sqlite3_vfs_find("unix-dotfile"), 1), SQLITE_OK);
-    expect_refused(folder->file, DDBLOCK_UNAVAILABLE, "unable to open database file");
+    expect_refused(dir->file, DDBLOCK_UNAVAILABLE, "unable to open database file");
     assert_int_equal(sqlite3_vfs_register(usual, 1), SQLITE_OK);
-    expect_opens(folder->file);
+    expect_opens(dir->file);
 }
 
-TEST_WITH(a_file_that_stays_busy_is_given_up, folder_set_up, folder_tear_down)
+TEST_WITH(a_file_that_stays_busy_is_given_up, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     sqlite3 *db = NULL;
 
-    folder_write(folder, "");
-    assert_int_equal(sqlite3_open(folder->file, &db), SQLITE_OK);
+    temp_dir_write(dir, "");
+    assert_int_equal(sqlite3_open(dir->file, &db), SQLITE_OK);
     assert_int_equal(sqlite3_exec(db, "BEGIN EXCLUSIVE", NULL, NULL, NULL), SQLITE_OK);
-    expect_refused(folder->file, DDBLOCK_UNAVAILABLE, "it is busy");
+    expect_refused(dir->file, DDBLOCK_UNAVAILABLE, "it is busy");
     assert_int_equal(sqlite3_close(db), SQLITE_OK);
-    expect_opens(folder->file);
+    expect_opens(dir->file);
 }
 
-TEST_WITH(other_content_is_left_untouched, folder_set_up, folder_tear_down)
+TEST_WITH(other_content_is_left_untouched, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
 
-    folder_write(folder, "x");
-    expect_untouched(folder, "is not a lock file");
-    folder_write(folder, "A letter, longer than the header of a database, to somebody who keeps "
-                         "it in a file, and would be sorry to find locks there instead of it.\n");
-    expect_untouched(folder, "is not a lock file");
-    folder_write(folder, "SQLite format 3"); /* cut short */
-    expect_untouched(folder, "is not a lock file");
+    temp_dir_write(dir, "x");
+    expect_untouched(dir, "is not a lock file");
+    temp_dir_write(dir, "A letter, longer than the header of a database, to somebody who keeps "
+                        "it in a file, and would be sorry to find locks there instead of it.\n");
+    expect_untouched(dir, "is not a lock file");
+    temp_dir_write(dir, "SQLite format 3"); /* cut short */
+    expect_untouched(dir, "is not a lock file");
 }
 
-TEST_WITH(another_database_is_left_untouched, folder_set_up, folder_tear_down)
+TEST_WITH(another_database_is_left_untouched, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
 
-    run_sql(folder->file, "CREATE TABLE locks (a, b); PRAGMA user_version = 1");
-    expect_untouched(folder, "is not a lock file");
-    run_sql(folder->file, "PRAGMA journal_mode = WAL; INSERT INTO locks VALUES (1, 2)");
-    expect_untouched(folder, "is not a lock file");
-    folder_write(folder, "");
-    run_sql(folder->file, "PRAGMA encoding = 'UTF-16'; PRAGMA application_id = 0x6464626B;"
-                          "PRAGMA user_version = 1; CREATE TABLE locks (a)");
-    expect_untouched(folder, "is not a lock file");
+    run_sql(dir->file, "CREATE TABLE locks (a, b); PRAGMA user_version = 1");
+    expect_untouched(dir, "is not a lock file");
+    run_sql(dir->file, "PRAGMA journal_mode = WAL; INSERT INTO locks VALUES (1, 2)");
+    expect_untouched(dir, "is not a lock file");
+    temp_dir_write(dir, "");
+    run_sql(dir->file, "PRAGMA encoding = 'UTF-16'; PRAGMA application_id = 0x6464626B;"
+                       "PRAGMA user_version = 1; CREATE TABLE locks (a)");
+    expect_untouched(dir, "is not a lock file");
 }
 
-TEST_WITH(another_version_is_left_untouched, folder_set_up, folder_tear_down)
+TEST_WITH(another_version_is_left_untouched, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
 
-    expect_opens(folder->file);
-    run_sql(folder->file, "PRAGMA journal_mode = DELETE; PRAGMA user_version = 2");
-    expect_untouched(folder, "another version");
+    expect_opens(dir->file);
+    run_sql(dir->file, "PRAGMA journal_mode = DELETE; PRAGMA user_version = 2");
+    expect_untouched(dir, "another version");
 }
 
-TEST_WITH(a_schema_that_is_not_ours_is_refused, folder_set_up, folder_tear_down)
+TEST_WITH(a_schema_that_is_not_ours_is_refused, temp_dir_set_up, temp_dir_tear_down)
 {
     static const char *const changes[] = {
         "DROP TABLE locks",
@@ -260,18 +260,18 @@ TEST_WITH(a_schema_that_is_not_ours_is_refused, folder_set_up, folder_tear_down)
         "CREATE TRIGGER t AFTER INSERT ON locks BEGIN DELETE FROM locks; END",
         "ALTER TABLE locks ADD COLUMN more TEXT",
     };
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
 
     for (size_t i = 0; i < sizeof(changes) / sizeof(changes[0]); i++) {
-        expect_opens(folder->file);
-        run_sql(folder->file, changes[i]);
-        expect_refused(folder->file, DDBLOCK_INVALID, "not a lock file");
-        run_sql(folder->file, "PRAGMA journal_mode = DELETE");
-        assert_int_equal(unlink(folder->file), 0);
+        expect_opens(dir->file);
+        run_sql(dir->file, changes[i]);
+        expect_refused(dir->file, DDBLOCK_INVALID, "not a lock file");
+        run_sql(dir->file, "PRAGMA journal_mode = DELETE");
+        assert_int_equal(unlink(dir->file), 0);
     }
-    expect_opens(folder->file);
-    run_sql(folder->file, "ANALYZE"); /* a person's good right */
-    expect_opens(folder->file);
+    expect_opens(dir->file);
+    run_sql(dir->file, "ANALYZE"); /* a person's good right */
+    expect_opens(dir->file);
 }
 
 /* Runs in a child that is no longer root. */
@@ -299,92 +299,92 @@ static void expect_nobody_gets(const char *path, ddblock_status expected)
     assert_int_equal(child_status(child), expected);
 }
 
-TEST_WITH(what_may_not_be_written_is_denied, folder_set_up, folder_tear_down)
+TEST_WITH(what_may_not_be_written_is_denied, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     char other[160];
 
-    expect_opens(folder->file);
-    assert_int_equal(chmod(folder->file, 0444), 0);
-    assert_int_equal(chmod(folder->path, 0555), 0);
-    expect_nobody_gets(folder->file, DDBLOCK_DENIED);
-    snprintf(other, sizeof(other), "%s-other", folder->file);
+    expect_opens(dir->file);
+    assert_int_equal(chmod(dir->file, 0444), 0);
+    assert_int_equal(chmod(dir->path, 0555), 0);
+    expect_nobody_gets(dir->file, DDBLOCK_DENIED);
+    snprintf(other, sizeof(other), "%s-other", dir->file);
     expect_nobody_gets(other, DDBLOCK_DENIED);
-    assert_int_equal(chmod(folder->file, 0), 0);
-    expect_nobody_gets(folder->file, DDBLOCK_DENIED);
-    assert_int_equal(chmod(folder->path, 0700), 0);
+    assert_int_equal(chmod(dir->file, 0), 0);
+    expect_nobody_gets(dir->file, DDBLOCK_DENIED);
+    assert_int_equal(chmod(dir->path, 0700), 0);
 }
 
 /* A file beside it that is somebody else's: root ran something on the file of a user, for example.
  */
-TEST_WITH(a_side_file_of_somebody_else_is_named, folder_set_up, folder_tear_down)
+TEST_WITH(a_side_file_of_somebody_else_is_named, temp_dir_set_up, temp_dir_tear_down)
 {
     static const char *const suffixes[] = {"-wal", "-shm", "-life"};
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     char beside[160];
 
     if (geteuid() != 0) {
         skip();
     }
-    expect_opens(folder->file);
-    (void)snprintf(beside, sizeof(beside), "%s-life", folder->file);
+    expect_opens(dir->file);
+    (void)snprintf(beside, sizeof(beside), "%s-life", dir->file);
     assert_int_equal(mknod(beside, S_IFREG | 0666, 0), 0);
     assert_int_equal(chmod(beside, 0666), 0);
-    assert_int_equal(chmod(folder->path, 0777), 0);
-    assert_int_equal(chmod(folder->file, 0666), 0);
+    assert_int_equal(chmod(dir->path, 0777), 0);
+    assert_int_equal(chmod(dir->file, 0666), 0);
     for (size_t i = 0; i < 3; i++) {
-        (void)snprintf(beside, sizeof(beside), "%s%s", folder->file, suffixes[i]);
+        (void)snprintf(beside, sizeof(beside), "%s%s", dir->file, suffixes[i]);
         assert_int_equal(chmod(beside, 0600), 0);
-        expect_nobody_gets(folder->file, DDBLOCK_DENIED);
+        expect_nobody_gets(dir->file, DDBLOCK_DENIED);
         assert_int_equal(chmod(beside, 0666), 0);
     }
-    expect_nobody_gets(folder->file, DDBLOCK_OK);
+    expect_nobody_gets(dir->file, DDBLOCK_OK);
 }
 
-TEST_WITH(a_file_with_two_names_is_refused, folder_set_up, folder_tear_down)
+TEST_WITH(a_file_with_two_names_is_refused, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     char second[160];
 
-    expect_opens(folder->file);
-    (void)snprintf(second, sizeof(second), "%s-too", folder->file);
-    assert_int_equal(link(folder->file, second), 0);
-    expect_refused(folder->file, DDBLOCK_INVALID, "a hard link");
+    expect_opens(dir->file);
+    (void)snprintf(second, sizeof(second), "%s-too", dir->file);
+    assert_int_equal(link(dir->file, second), 0);
+    expect_refused(dir->file, DDBLOCK_INVALID, "a hard link");
     expect_refused(second, DDBLOCK_INVALID, "a hard link");
     assert_int_equal(unlink(second), 0);
-    expect_opens(folder->file);
+    expect_opens(dir->file);
 }
 
 /* As "docker run -v FILE:FILE" does it. */
-static int open_mounted_by_itself(const struct folder *folder)
+static int open_mounted_by_itself(const struct temp_dir *dir)
 {
     char second[160];
     ddblock_error error = {0};
 
-    (void)snprintf(second, sizeof(second), "%s-too", folder->file);
+    (void)snprintf(second, sizeof(second), "%s-too", dir->file);
     if (unshare(CLONE_NEWNS) != 0 || mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL) != 0 ||
         mknod(second, S_IFREG | 0600, 0) != 0 ||
-        mount(folder->file, second, NULL, MS_BIND, NULL) != 0) {
+        mount(dir->file, second, NULL, MS_BIND, NULL) != 0) {
         return 100;
     }
     if (open_path(second, &error) != DDBLOCK_INVALID ||
         strstr(error.message, "mount its directory") == NULL) {
         return 1;
     }
-    return open_path(folder->file, &error) == DDBLOCK_OK ? 0 : 2;
+    return open_path(dir->file, &error) == DDBLOCK_OK ? 0 : 2;
 }
 
-TEST_WITH(a_file_that_is_mounted_by_itself_is_refused, folder_set_up, folder_tear_down)
+TEST_WITH(a_file_that_is_mounted_by_itself_is_refused, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     int status = 0;
     pid_t child;
 
-    expect_opens(folder->file);
+    expect_opens(dir->file);
     child = fork();
     assert_true(child >= 0);
     if (child == 0) {
-        _exit(open_mounted_by_itself(folder));
+        _exit(open_mounted_by_itself(dir));
     }
     status = child_status(child);
     if (status == 100) {
@@ -393,13 +393,13 @@ TEST_WITH(a_file_that_is_mounted_by_itself_is_refused, folder_set_up, folder_tea
     assert_int_equal(status, 0);
 }
 
-TEST_WITH(a_file_system_of_other_machines_is_refused, folder_set_up, folder_tear_down)
+TEST_WITH(a_file_system_of_other_machines_is_refused, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
 
     file_system = 0x6969;
-    expect_refused(folder->file, DDBLOCK_INVALID, "is on NFS");
-    assert_int_not_equal(access(folder->file, F_OK), 0);
+    expect_refused(dir->file, DDBLOCK_INVALID, "is on NFS");
+    assert_int_not_equal(access(dir->file, F_OK), 0);
     file_system = 0;
-    expect_opens(folder->file);
+    expect_opens(dir->file);
 }

@@ -13,7 +13,7 @@
 #include "store/open.h"
 #include "support/child.h"
 #include "support/file_worker.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 enum { WORKERS = 4, TURNS = 25, ALL_TURNS = WORKERS * TURNS };
 
@@ -49,13 +49,13 @@ static void *thread_work(void *argument)
     return NULL;
 }
 
-TEST_WITH(threads_hold_it_one_at_a_time, folder_set_up, folder_tear_down)
+TEST_WITH(threads_hold_it_one_at_a_time, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     static struct shared shared;
     pthread_t threads[WORKERS];
 
-    shared.path = folder->file;
+    shared.path = dir->file;
     for (size_t i = 0; i < WORKERS; i++) {
         assert_int_equal(pthread_create(&threads[i], NULL, thread_work, &shared), 0);
     }
@@ -89,15 +89,15 @@ static int child_work(const char *path, int output)
 
 /* The children make the file too, all at once. Each writes its token to the pipe while it holds the
  * lock, so the tokens come in their order. */
-TEST_WITH(processes_hold_it_one_at_a_time, folder_set_up, folder_tear_down)
+TEST_WITH(processes_hold_it_one_at_a_time, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     pid_t children[WORKERS];
     int ends[2];
 
     assert_int_equal(pipe(ends), 0);
     for (size_t i = 0; i < WORKERS; i++) {
-        children[i] = worker_fork(child_work, folder->file, ends[1]);
+        children[i] = worker_fork(child_work, dir->file, ends[1]);
     }
     assert_int_equal(close(ends[1]), 0);
     for (uint64_t expected = 1; expected <= ALL_TURNS; expected++) {
@@ -127,9 +127,9 @@ static int child_holds(const char *path, int output)
     }
 }
 
-TEST_WITH(the_lock_of_a_killed_process_stands, folder_set_up, folder_tear_down)
+TEST_WITH(the_lock_of_a_killed_process_stands, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     struct worker worker;
     struct outcome outcome;
     struct request ask = {.kind = REQUEST_TAKE_OVER};
@@ -138,13 +138,13 @@ TEST_WITH(the_lock_of_a_killed_process_stands, folder_set_up, folder_tear_down)
     pid_t child;
 
     assert_int_equal(pipe(ends), 0);
-    child = worker_fork(child_holds, folder->file, ends[1]);
+    child = worker_fork(child_holds, dir->file, ends[1]);
     assert_int_equal(read(ends[0], &token, sizeof(token)), sizeof(token));
     assert_int_equal(token, 1);
     assert_int_equal(kill(child, SIGKILL), 0);
     assert_int_equal(waitpid(child, NULL, 0), child);
 
-    assert_true(worker_start(&worker, folder->file));
+    assert_true(worker_start(&worker, dir->file));
     outcome = worker_try(&worker);
     assert_int_equal(outcome.kind, OUTCOME_REFUSED);
     assert_int_equal(outcome.record.token, 1);
@@ -180,23 +180,23 @@ static int child_dies_at_a_journal(const char *path, int unlinks)
 }
 
 /* Each transaction that makes the file is undone by the next process, or stands. */
-TEST_WITH(a_file_whose_maker_was_killed_is_made_by_the_next_process, folder_set_up,
-          folder_tear_down)
+TEST_WITH(a_file_whose_maker_was_killed_is_made_by_the_next_process, temp_dir_set_up,
+          temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     struct worker worker;
     int status = 0;
 
     for (int unlinks = 0; unlinks < 2; unlinks++) {
-        pid_t child = worker_fork(child_dies_at_a_journal, folder->file, unlinks);
+        pid_t child = worker_fork(child_dies_at_a_journal, dir->file, unlinks);
 
         assert_int_equal(waitpid(child, &status, 0), child);
         assert_true(WIFSIGNALED(status));
-        assert_true(worker_start(&worker, folder->file));
+        assert_true(worker_start(&worker, dir->file));
         assert_int_equal(worker_acquire(&worker), 1);
         worker_end(&worker);
-        folder_remove(folder);
-        folder_make(folder);
+        temp_dir_remove(dir);
+        temp_dir_make(dir);
     }
 }
 
@@ -215,9 +215,9 @@ static uint64_t worker_inherit(struct worker *worker)
 }
 
 /* Kills a child in the middle of its writes, repeatedly: what was reported to it as given stays. */
-TEST_WITH(no_token_is_given_twice_after_a_kill, folder_set_up, folder_tear_down)
+TEST_WITH(no_token_is_given_twice_after_a_kill, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     uint64_t highest = 0;
 
     for (int round = 0; round < 10; round++) {
@@ -227,7 +227,7 @@ TEST_WITH(no_token_is_given_twice_after_a_kill, folder_set_up, folder_tear_down)
         pid_t child;
 
         assert_int_equal(pipe(ends), 0);
-        child = worker_fork(child_work, folder->file, ends[1]);
+        child = worker_fork(child_work, dir->file, ends[1]);
         assert_int_equal(close(ends[1]), 0);
         for (int i = 0; i < 2 + round % 3; i++) {
             assert_int_equal(read(ends[0], &token, sizeof(token)), sizeof(token));
@@ -241,7 +241,7 @@ TEST_WITH(no_token_is_given_twice_after_a_kill, folder_set_up, folder_tear_down)
         }
         assert_int_equal(close(ends[0]), 0);
 
-        assert_true(worker_start(&worker, folder->file));
+        assert_true(worker_start(&worker, dir->file));
         token = worker_inherit(&worker);
         assert_true(token > highest);
         highest = token;
@@ -269,16 +269,16 @@ static int child_inherits(const char *path, int output)
     return strstr(error.message, "fork") != NULL ? 0 : 2;
 }
 
-TEST_WITH(a_child_leaves_the_store_of_its_parent_alone, folder_set_up, folder_tear_down)
+TEST_WITH(a_child_leaves_the_store_of_its_parent_alone, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     int ends[2];
     pid_t child;
     uint64_t token = 0;
 
-    assert_true(worker_start(&inherited, folder->file));
+    assert_true(worker_start(&inherited, dir->file));
     assert_int_equal(worker_acquire(&inherited), 1);
-    assert_int_equal(child_status(worker_fork(child_inherits, folder->file, -1)), 0);
+    assert_int_equal(child_status(worker_fork(child_inherits, dir->file, -1)), 0);
     assert_true(worker_release(&inherited));
     assert_int_equal(worker_acquire(&inherited), 2);
     assert_true(worker_release(&inherited));
@@ -286,7 +286,7 @@ TEST_WITH(a_child_leaves_the_store_of_its_parent_alone, folder_set_up, folder_te
 
     /* With all closed, a child may open one again. */
     assert_int_equal(pipe(ends), 0);
-    child = worker_fork(child_holds, folder->file, ends[1]);
+    child = worker_fork(child_holds, dir->file, ends[1]);
     assert_int_equal(read(ends[0], &token, sizeof(token)), sizeof(token));
     assert_int_equal(token, 3);
     assert_int_equal(kill(child, SIGKILL), 0);
@@ -315,15 +315,15 @@ static int child_uses_another_file(const char *path, int output)
            !worker_release(&worker);
 }
 
-TEST_WITH(a_child_opens_another_file_while_its_parent_is_busy, folder_set_up, folder_tear_down)
+TEST_WITH(a_child_opens_another_file_while_its_parent_is_busy, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     pthread_t thread;
 
-    assert_true(worker_start(&inherited, folder->file));
+    assert_true(worker_start(&inherited, dir->file));
     assert_int_equal(pthread_create(&thread, NULL, acquire_until_enough, &inherited), 0);
     for (int i = 0; i < 20; i++) {
-        assert_int_equal(child_status(worker_fork(child_uses_another_file, folder->file, -1)), 0);
+        assert_int_equal(child_status(worker_fork(child_uses_another_file, dir->file, -1)), 0);
     }
     atomic_store(&enough, true);
     assert_int_equal(pthread_join(thread, NULL), 0);
@@ -344,20 +344,20 @@ static int child_finds_files_in_use(const char *path, int output)
 }
 
 /* Otherwise that process would delete the log, or truncate the index that we have mapped. */
-TEST_WITH(a_program_that_reads_its_lock_file_keeps_it_in_use, folder_set_up, folder_tear_down)
+TEST_WITH(a_program_that_reads_its_lock_file_keeps_it_in_use, temp_dir_set_up, temp_dir_tear_down)
 {
-    struct folder *folder = *state;
+    struct temp_dir *dir = *state;
     struct worker first;
     struct worker second;
     char index[300];
 
-    (void)snprintf(index, sizeof(index), "%s-shm", folder->file);
-    assert_true(worker_start(&first, folder->file));
-    assert_true(worker_start(&second, folder->file));
+    (void)snprintf(index, sizeof(index), "%s-shm", dir->file);
+    assert_true(worker_start(&first, dir->file));
+    assert_true(worker_start(&second, dir->file));
     worker_end(&first);
-    assert_int_equal(close(open(folder->file, O_RDONLY)), 0);
+    assert_int_equal(close(open(dir->file, O_RDONLY)), 0);
     assert_int_equal(close(open(index, O_RDONLY)), 0);
-    assert_int_equal(child_status(worker_fork(child_finds_files_in_use, folder->file, -1)), 0);
+    assert_int_equal(child_status(worker_fork(child_finds_files_in_use, dir->file, -1)), 0);
     worker_end(&second);
-    assert_int_equal(child_status(worker_fork(child_finds_files_in_use, folder->file, -1)), 1);
+    assert_int_equal(child_status(worker_fork(child_finds_files_in_use, dir->file, -1)), 1);
 }

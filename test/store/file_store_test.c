@@ -6,12 +6,12 @@
 
 #include "base/clock.h"
 #include "store/open.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 static struct store *open_file(struct contract *contract, ddblock_key_type partition,
                                ddblock_key_type sort)
 {
-    struct folder *folder = contract->context;
+    struct temp_dir *dir = contract->context;
     ddblock_file_options options;
     struct store *store = NULL;
     ddblock_error error = {0};
@@ -19,7 +19,7 @@ static struct store *open_file(struct contract *contract, ddblock_key_type parti
     (void)partition;
     (void)sort;
     ddblock_file_options_init(&options);
-    options.path = folder->file;
+    options.path = dir->file;
     if (store_file_open(&options, &store, &error) != DDBLOCK_OK) {
         fail_msg("%s", error.message);
     }
@@ -33,10 +33,10 @@ static struct store *plain_store(struct contract *contract)
 
 static sqlite3 *open_raw(struct contract *contract)
 {
-    struct folder *folder = contract->context;
+    struct temp_dir *dir = contract->context;
     sqlite3 *db = NULL;
 
-    assert_int_equal(sqlite3_open(folder->file, &db), SQLITE_OK);
+    assert_int_equal(sqlite3_open(dir->file, &db), SQLITE_OK);
     assert_int_equal(sqlite3_busy_timeout(db, 10000), SQLITE_OK);
     return db;
 }
@@ -366,34 +366,34 @@ TEST(two_stores_share_the_file)
 TEST(a_file_that_is_gone_gives_no_locks)
 {
     struct contract *contract = *state;
-    struct folder *folder = contract->context;
+    struct temp_dir *dir = contract->context;
     struct lock_id *id = contract_id();
     struct guid mine = contract_hold(contract, id, REQUEST_ACQUIRE);
     struct request renew = contract_request_mine(REQUEST_RENEW, &mine);
     struct request look = contract_request(REQUEST_READ_LATEST);
     struct request ask = contract_request(REQUEST_ACQUIRE);
-    struct folder aside = {0};
+    struct temp_dir aside = {0};
     struct store *other;
 
-    folder_make(&aside);
-    assert_int_equal(rename(folder->file, aside.file), 0);
+    temp_dir_make(&aside);
+    assert_int_equal(rename(dir->file, aside.file), 0);
     assert_int_equal(contract_expect(contract, id, &renew, OUTCOME_REFUSED).record.kind,
                      RECORD_ABSENT);
     assert_int_equal(contract_expect(contract, id, &look, OUTCOME_FAILED).status, DDBLOCK_NO_TABLE);
 
-    assert_int_equal(rename(aside.file, folder->file), 0);
+    assert_int_equal(rename(aside.file, dir->file), 0);
     (void)contract_expect(contract, id, &renew, OUTCOME_APPLIED);
 
-    assert_int_equal(rename(folder->file, aside.file), 0);
-    folder_write(folder, "");
+    assert_int_equal(rename(dir->file, aside.file), 0);
+    temp_dir_write(dir, "");
     (void)contract_expect(contract, id, &ask, OUTCOME_FAILED);
-    assert_int_equal(unlink(folder->file), 0);
-    assert_int_equal(rename(aside.file, folder->file), 0);
+    assert_int_equal(unlink(dir->file), 0);
+    assert_int_equal(rename(aside.file, dir->file), 0);
 
     other = open_file(contract, DDBLOCK_KEY_STRING, DDBLOCK_KEY_NONE);
     assert_int_equal(contract_ask(contract, other, id, &ask).outcome.kind, OUTCOME_REFUSED);
     store_destroy(other, false);
-    folder_remove(&aside);
+    temp_dir_remove(&aside);
     lock_id_destroy(id);
 }
 
@@ -403,7 +403,7 @@ TEST(a_log_that_is_gone_gives_no_locks)
 {
     static const char *const suffixes[] = {"-wal", "-shm"};
     struct contract *contract = *state;
-    struct folder *folder = contract->context;
+    struct temp_dir *dir = contract->context;
     struct lock_id *id = contract_id();
     struct guid mine = contract_hold(contract, id, REQUEST_ACQUIRE);
     struct request renew = contract_request_mine(REQUEST_RENEW, &mine);
@@ -413,7 +413,7 @@ TEST(a_log_that_is_gone_gives_no_locks)
         char log[200];
         char aside[210];
 
-        (void)snprintf(log, sizeof(log), "%s%s", folder->file, suffixes[i]);
+        (void)snprintf(log, sizeof(log), "%s%s", dir->file, suffixes[i]);
         (void)snprintf(aside, sizeof(aside), "%s-aside", log);
         assert_int_equal(rename(log, aside), 0);
         assert_int_equal(contract_expect(contract, id, &renew, OUTCOME_REFUSED).record.kind,
@@ -427,13 +427,13 @@ TEST(a_log_that_is_gone_gives_no_locks)
 
 int main(void)
 {
-    struct folder folder = {0};
+    struct temp_dir dir = {0};
     struct contract contract = {
-        .name = "file", .open = open_file, .context = &folder, .forgets = true};
+        .name = "file", .open = open_file, .context = &dir, .forgets = true};
     int failed;
 
-    folder_make(&folder);
+    temp_dir_make(&dir);
     failed = contract_run(&contract);
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
     return failed;
 }

@@ -10,7 +10,7 @@
 #include "base/random.h"
 #include "store/file/waiters.h"
 #include "store/open.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 enum { HOLDER, LAST = FRONT_PLACES + 1, STORES, TAG = 1 };
 
@@ -82,10 +82,10 @@ static int set_up(void **state)
 {
     ddblock_file_options options;
 
-    assert_int_equal(folder_set_up(state), 0);
+    assert_int_equal(temp_dir_set_up(state), 0);
     limit = 1;
     ddblock_file_options_init(&options);
-    options.path = ((struct folder *)*state)->file;
+    options.path = ((struct temp_dir *)*state)->file;
     for (size_t i = 0; i < STORES; i++) {
         assert_int_equal(sem_init(&changed[i], 0, 0), 0);
         assert_int_equal(store_file_open(&options, &stores[i], NULL), DDBLOCK_OK);
@@ -103,7 +103,7 @@ static int tear_down(void **state)
             store_destroy(stores[i], false);
         }
     }
-    return folder_tear_down(state);
+    return temp_dir_tear_down(state);
 }
 
 static void all_ahead_give_up(void)
@@ -160,7 +160,7 @@ TEST_WITH(waiters_survive_the_truncation_of_their_futexes, set_up, tear_down)
 {
     char life[300];
 
-    (void)snprintf(life, sizeof(life), "%s-life", ((struct folder *)*state)->file);
+    (void)snprintf(life, sizeof(life), "%s-life", ((struct temp_dir *)*state)->file);
     assert_int_equal(truncate(life, 0), 0);
     assert_int_equal(ask(HOLDER, REQUEST_RELEASE, &id, &id).kind, OUTCOME_APPLIED);
     all_ahead_give_up();

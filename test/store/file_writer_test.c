@@ -9,7 +9,7 @@
 #include "base/clock.h"
 #include "store/open.h"
 #include "support/child.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 static bool open_store(const char *path, struct store **ret_store)
 {
@@ -64,7 +64,7 @@ static void keep_bad(void *user, const ddblock_finding *finding)
 TEST(a_process_that_was_stopped_while_it_wrote_is_named)
 {
     struct store *store = NULL;
-    struct folder folder;
+    struct temp_dir dir;
     struct store_reply reply;
     char writer[64];
     char found[300] = "";
@@ -72,20 +72,20 @@ TEST(a_process_that_was_stopped_while_it_wrote_is_named)
     int status = 0;
     pid_t child;
 
-    folder_make(&folder);
+    temp_dir_make(&dir);
     child = fork();
     if (child == 0) {
-        child_exit(stop_while_writing(folder.file));
+        child_exit(stop_while_writing(dir.file));
     }
     assert_int_equal(waitpid(child, &status, WUNTRACED), child);
     assert_true(WIFSTOPPED(status));
-    assert_true(open_store(folder.file, &store));
+    assert_true(open_store(dir.file, &store));
     reply = acquire(store, 50);
     assert_int_equal(reply.outcome.kind, OUTCOME_FAILED);
     (void)snprintf(writer, sizeof(writer), "it is busy: process %d was stopped", (int)child);
     assert_non_null(strstr(reply.message, writer));
     ddblock_file_options_init(&options);
-    options.path = folder.file;
+    options.path = dir.file;
     assert_int_equal(ddblock_file_examine(&options, keep_bad, found, NULL), DDBLOCK_UNAVAILABLE);
     (void)snprintf(writer, sizeof(writer), "process %d was stopped", (int)child);
     assert_non_null(strstr(found, writer));
@@ -94,5 +94,5 @@ TEST(a_process_that_was_stopped_while_it_wrote_is_named)
     assert_int_equal(waitpid(child, NULL, 0), child);
     assert_int_equal(acquire(store, 60000).outcome.kind, OUTCOME_APPLIED);
     store_destroy(store, false);
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
 }

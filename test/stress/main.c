@@ -16,7 +16,7 @@
 #include <unistd.h>
 
 #include "stress/stress.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 enum { PROCESSES = 4, SECONDS = 15, SKIPPED = 77 };
 
@@ -125,7 +125,7 @@ int main(int argc, char **argv)
     struct referee *referee =
         mmap(NULL, sizeof(*referee), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     struct plan plan = {.skipped = getenv("DDBLOCK_STRESS_SKIP"), .referee = referee};
-    struct folder directory;
+    struct temp_dir directory;
     bool passed;
 
     if (argc < 2 || (strcmp(argv[1], "file") != 0 && strcmp(argv[1], "table") != 0) ||
@@ -137,12 +137,12 @@ int main(int argc, char **argv)
     } else {
         plan.file = directory.file;
     }
-    folder_make(&directory);
+    temp_dir_make(&directory);
     (void)fprintf(stderr, "seed %llu\n", seed);
     passed = run_processes(&plan, duration != NULL ? strtol(duration, NULL, 10) : SECONDS, seed);
     (void)printf("%ld actions, %ld acquisitions, %ld takeovers, %ld failed calls\n",
                  referee->actions, referee->acquisitions, referee->takeovers,
                  referee->failed_calls);
-    folder_remove(&directory);
+    temp_dir_remove(&directory);
     return passed && referee->acquisitions > 0 ? 0 : 1;
 }

@@ -16,11 +16,11 @@ static void take_log(void *user, ddblock_log_level level, const char *message)
 void case_begin(struct credentials_case *c)
 {
     memset(c, 0, sizeof(*c));
-    folder_make(&c->folder);
+    temp_dir_make(&c->dir);
     c->environment = (struct environment){.get = fake_environment_get, .user = c->variables};
     c->options.log = take_log;
     c->options.log_user = c;
-    case_set(c, "HOME", c->folder.path);
+    case_set(c, "HOME", c->dir.path);
     case_set(c, "AWS_EC2_METADATA_DISABLED", "true");
 }
 
@@ -31,7 +31,7 @@ void case_end(struct credentials_case *c)
     for (size_t i = 0; i < c->step_count; i++) {
         free(c->texts[i]);
     }
-    folder_remove(&c->folder);
+    temp_dir_remove(&c->dir);
 }
 
 void case_set(struct credentials_case *c, const char *name, const char *value)
@@ -49,7 +49,7 @@ void case_set(struct credentials_case *c, const char *name, const char *value)
 
 void case_write(struct credentials_case *c, const char *name, const char *content)
 {
-    folder_put(&c->folder, name, content, NULL);
+    temp_dir_put(&c->dir, name, content, NULL);
 }
 
 void case_step(struct credentials_case *c, enum step_kind kind)

@@ -6,8 +6,8 @@
 #define TEST_SUPPORT_CREDENTIALS_CASE_H
 
 #include "aws/credentials.h"
-#include "support/folder.h"
 #include "support/http_server.h"
+#include "support/temp_dir.h"
 
 #define MARK      "s3cr3t"
 #define KEY       "key/" MARK "+KEY"
@@ -21,7 +21,7 @@
 enum { CASE_STEPS_MAX = 16, CASE_VARIABLES_MAX = 32 };
 
 struct credentials_case {
-    struct folder folder;
+    struct temp_dir dir;
     const char *variables[2 * CASE_VARIABLES_MAX + 1];
     size_t variable_count;
     struct environment environment;

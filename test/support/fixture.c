@@ -21,9 +21,9 @@ int in_a_file_with_log(void **state, ddblock_log_function log)
     struct fixture *f = calloc(1, sizeof(*f));
     ddblock_file_options options;
 
-    folder_make(&f->folder);
+    temp_dir_make(&f->dir);
     ddblock_file_options_init(&options);
-    options.path = f->folder.file;
+    options.path = f->dir.file;
     options.log = log;
     options.log_user = f;
     assert_int_equal(ddblock_store_open_file(&options, &f->store, NULL), DDBLOCK_OK);
@@ -39,8 +39,8 @@ int tear_down(void **state)
     (void)ddblock_release(f->lock, NULL);
     ddblock_client_close(f->client);
     ddblock_store_close(f->store);
-    if (f->folder.path[0] != '\0') {
-        folder_remove(&f->folder);
+    if (f->dir.path[0] != '\0') {
+        temp_dir_remove(&f->dir);
     }
     free(f);
     return 0;

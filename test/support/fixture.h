@@ -4,11 +4,11 @@
 
 #include <ddblock/ddblock.h>
 
-#include "support/folder.h"
+#include "support/temp_dir.h"
 #include "support/testing.h"
 
 struct fixture {
-    struct folder folder; /* of the store, if it is in a file */
+    struct temp_dir dir; /* of the store, if it is in a file */
     ddblock_store *store;
     ddblock_client *client; /* NULL until a test opens one */
     ddblock_lock *lock;     /* the same */

@@ -46,12 +46,12 @@ void http_case_open_tls(struct http_case *c, const char *name, const struct step
     char url[64];
 
     *c = (struct http_case){0};
-    folder_make(&c->folder);
-    (void)snprintf(key_file, sizeof(key_file), "%s/key.pem", c->folder.path);
-    certificate_make(name, c->folder.file, key_file);
+    temp_dir_make(&c->dir);
+    (void)snprintf(key_file, sizeof(key_file), "%s/key.pem", c->dir.path);
+    certificate_make(name, c->dir.file, key_file);
     c->server = http_server_start(&(struct http_server_options){steps, step_count, key_file});
     (void)snprintf(url, sizeof(url), "https://127.0.0.1:%u/", http_server_port(c->server));
-    http_case_open_client(c, url, c->folder.file);
+    http_case_open_client(c, url, c->dir.file);
 }
 
 void http_case_close(struct http_case *c)
@@ -60,8 +60,8 @@ void http_case_close(struct http_case *c)
         c->client->operations->destroy(c->client, false);
     }
     http_server_stop(c->server);
-    if (c->folder.path[0] != '\0') {
-        folder_remove(&c->folder);
+    if (c->dir.path[0] != '\0') {
+        temp_dir_remove(&c->dir);
     }
 }
 

@@ -3,8 +3,8 @@
 #define TEST_SUPPORT_HTTP_CASE_H
 
 #include "net/http_curl.h"
-#include "support/folder.h"
 #include "support/http_server.h"
+#include "support/temp_dir.h"
 
 /* Time enough for what does not fail, however slow the machine is. */
 enum { PATIENCE_MS = 20 * 1000 };
@@ -22,8 +22,8 @@ struct http_case {
     const char *url;       /* where they go; NULL: where the client was opened to */
     struct http_server *server;
     struct http_client *client;
-    struct folder folder; /* with TLS; its file has the certificate that is trusted */
-    char host[160];       /* the header of the request that is being submitted */
+    struct temp_dir dir; /* with TLS; its file has the certificate that is trusted */
+    char host[160];      /* the header of the request that is being submitted */
 };
 
 /* Has the environment name no proxy: the setup of each group of tests. */

@@ -87,8 +87,8 @@ static const struct mishap spawning[] = {
     {NULL, 0},
 };
 
-static struct folder folder; /* of the certificate */
-static char certificate_with_key[sizeof(folder.file) + 4];
+static struct temp_dir dir; /* of the certificate */
+static char certificate_with_key[sizeof(dir.file) + 4];
 
 /* Replaces libc's: there is no wait between two tries. */
 int nanosleep(const struct timespec *time, struct timespec *rest)
@@ -109,19 +109,19 @@ static void prepare(struct credentials_case *c, const struct way *way)
     }
     if (way->tls) {
         c->certificate_file = certificate_with_key;
-        c->options.ca_file = folder.file;
+        c->options.ca_file = dir.file;
     }
     case_serve(c);
     case_write(c, ".aws/config", way->config);
     /* printf %s s | sha1sum */
     case_write(c, ".aws/sso/cache/a0f1490a20d0211c997b44bc357e1972deab8ae3.json", cache);
-    folder_write(&c->folder, MARK);
+    temp_dir_write(&c->dir, MARK);
     case_set(c, "AWS_ROLE_ARN", "r");
     if (way->url_variable != NULL) {
         case_set(c, way->url_variable, c->url);
     }
     if (way->token_variable != NULL) {
-        case_set(c, way->token_variable, c->folder.file);
+        case_set(c, way->token_variable, c->dir.file);
     }
     if (way->last) {
         case_set(c, "AWS_EC2_METADATA_DISABLED", "false");
@@ -247,9 +247,9 @@ static void torture_way(size_t index)
     if (by_allocations) {
         allocations_hook();
     }
-    folder_make(&folder);
-    snprintf(certificate_with_key, sizeof(certificate_with_key), "%s.key", folder.file);
-    certificate_make("IP:127.0.0.1", folder.file, certificate_with_key);
+    temp_dir_make(&dir);
+    snprintf(certificate_with_key, sizeof(certificate_with_key), "%s.key", dir.file);
+    certificate_make("IP:127.0.0.1", dir.file, certificate_with_key);
     ask(way, NULL, SIZE_MAX / 2, TROUBLE_ONCE, &expected);
     struck = by_allocations ? torture(way, NULL, TROUBLE_ONCE, &expected)
                             : torture_by_system_calls(way, mishaps, &expected) +
@@ -257,7 +257,7 @@ static void torture_way(size_t index)
     print_message("%-14s %-12s failed in %zu questions\n", way->name,
                   by_allocations ? "allocations" : "system calls", struck);
     credentials_destroy(expected);
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
 }
 
 /* What happens before any server is asked. */

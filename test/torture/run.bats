@@ -45,8 +45,8 @@ setup() {
     printf '%s\n' '#!/bin/sh' \
         'unset LD_PRELOAD DDBLOCK_TORTURE_CALL' \
         'echo "$DDBLOCK_FENCING_TOKEN" >>"$1/ran"' \
-        'folder=$1; shift' \
-        '"$DDBLOCK" show --json "$@" >"$folder/seen" 2>&1' \
+        'dir=$1; shift' \
+        '"$DDBLOCK" show --json "$@" >"$dir/seen" 2>&1' \
         >"$COMMAND"
     chmod +x "$COMMAND"
 }
@@ -57,45 +57,45 @@ teardown() {
 
 # torture_once DIR CALL K COUNT ERROR PLACE…: one run with trouble. Fails with what was wrong.
 torture_once() {
-    local folder=$1 call=$2 k=$3 count=$4 error=$5 status=0 lock token
+    local dir=$1 call=$2 k=$3 count=$4 error=$5 status=0 lock token
     shift 5
     lock="$call $k $count $error"
-    rm -f "$folder/ran" "$folder/seen" "$folder/mark"
+    rm -f "$dir/ran" "$dir/seen" "$dir/mark"
     LD_PRELOAD=$DDBLOCK_TORTURE_CALLS DDBLOCK_TORTURE_CALL="$call $k $count $error" \
-        DDBLOCK_TORTURE_MARK=$folder/mark ASAN_OPTIONS=verify_asan_link_order=0 \
+        DDBLOCK_TORTURE_MARK=$dir/mark ASAN_OPTIONS=verify_asan_link_order=0 \
         timeout -s KILL 60 "$DDBLOCK" run "$@" --lease 30s --wait 10s "$lock" -- \
-        "$COMMAND" "$folder" "$@" "$lock" >"$folder/out" 2>&1 3>&- || status=$?
+        "$COMMAND" "$dir" "$@" "$lock" >"$dir/out" 2>&1 3>&- || status=$?
     case $status in
     0 | 69 | 70 | 75 | 76 | 78 | 126 | 127) ;;
     *)
         echo "$lock: status $status"
-        cat "$folder/out"
+        cat "$dir/out"
         return 1
         ;;
     esac
-    if [ ! -e "$folder/ran" ]; then
+    if [ ! -e "$dir/ran" ]; then
         [ "$status" -ne 0 ] || { echo "$lock: it did not run its command"; return 1; }
         return 0
     fi
-    token=$(cat "$folder/ran")
-    if ! { [ "$(wc -l <"$folder/ran")" -eq 1 ] &&
-        grep -q '"state": *"held"' "$folder/seen" &&
-        grep -q "\"token\": *$token\\b" "$folder/seen"; }; then
+    token=$(cat "$dir/ran")
+    if ! { [ "$(wc -l <"$dir/ran")" -eq 1 ] &&
+        grep -q '"state": *"held"' "$dir/seen" &&
+        grep -q "\"token\": *$token\\b" "$dir/seen"; }; then
         echo "$lock: status $status, token $token, but:"
-        cat "$folder/seen" "$folder/out"
+        cat "$dir/seen" "$dir/out"
         return 1
     fi
 }
 
 # torture_all DIR CALL ERROR PLACE…: all k of one failure, once and eight times in a row.
 torture_all() {
-    local folder=$1 call=$2 error=$3 count k
+    local dir=$1 call=$2 error=$3 count k
     shift 3
-    mkdir -p "$folder"
+    mkdir -p "$dir"
     for count in 1 8; do
         k=1
-        while torture_once "$folder" "$call" "$k" "$count" "$error" "$@"; do
-            [ -e "$folder/mark" ] || continue 2
+        while torture_once "$dir" "$call" "$k" "$count" "$error" "$@"; do
+            [ -e "$dir/mark" ] || continue 2
             echo x >>"$BATS_TEST_TMPDIR/struck"
             if [ "${DDBLOCK_TORTURE:-}" = full ]; then k=$((k + 1)); else k=$((k + k / 2 + 1)); fi
         done

@@ -14,7 +14,7 @@ extern char **environ;
 /* No machine is so busy that it acquires nothing in a lease of this. */
 enum { LEASE_LATE_MS = 60000 };
 
-static struct folder folder;
+static struct temp_dir dir;
 static struct {
     pid_t pid;
     int input; /* it ends when this is closed */
@@ -49,7 +49,7 @@ static void start_standin(void)
 
 void world_start(void)
 {
-    folder_make(&folder);
+    temp_dir_make(&dir);
     start_standin();
 }
 
@@ -57,7 +57,7 @@ void world_stop(void)
 {
     assert_int_equal(close(standin.input), 0);
     assert_int_equal(waitpid(standin.pid, NULL, 0), standin.pid);
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
 }
 
 const char *world_endpoint(void)
@@ -81,7 +81,7 @@ static ddblock_status open_store(enum where where, ddblock_store **ret_store)
     switch (where) {
     case IN_FILE:
         ddblock_file_options_init(&file);
-        file.path = folder.file;
+        file.path = dir.file;
         return ddblock_store_open_file(&file, ret_store, NULL);
     case IN_DYNAMODB:
         ddblock_dynamodb_options_init(&dynamodb);

@@ -5,7 +5,7 @@
 
 #include <ddblock/ddblock.h>
 
-#include "support/folder.h"
+#include "support/temp_dir.h"
 #include "support/testing.h"
 #include "torture/trouble.h"
 

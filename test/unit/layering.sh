@@ -108,31 +108,31 @@ wire_calls='calloc free malloc realloc explicit_bzero
 # its objects leave undefined that neither they nor base define.
 check_calls() {
     local layer=$1 allowed pattern name file
-    mkdir -p "$folder/$layer"
+    mkdir -p "$dir/$layer"
     for file in "src/$layer"/*.c; do
         [ -e "$file" ] || return 0
-        compile -O1 -c "$file" -o "$folder/$layer/$(basename "$file" .c).o"
+        compile -O1 -c "$file" -o "$dir/$layer/$(basename "$file" .c).o"
     done
     # shellcheck disable=SC2086
     pattern="^($(set -f; echo $2 | tr ' ' '|'))$"
-    nm -P --defined-only "$folder/$layer"/*.o "$folder"/base/*.o | awk 'NF > 1 { print $1 }' |
-        sort -u >"$folder/defined"
+    nm -P --defined-only "$dir/$layer"/*.o "$dir"/base/*.o | awk 'NF > 1 { print $1 }' |
+        sort -u >"$dir/defined"
     while read -r name; do
         [[ $name =~ $pattern ]] || fault "src/$layer calls $name"
-    done < <(nm -P -u "$folder/$layer"/*.o | awk 'NF > 1 { print $1 }' | sort -u |
-        comm -23 - "$folder/defined" | grep -v '^_GLOBAL_OFFSET_TABLE_$')
+    done < <(nm -P -u "$dir/$layer"/*.o | awk 'NF > 1 { print $1 }' | sort -u |
+        comm -23 - "$dir/defined" | grep -v '^_GLOBAL_OFFSET_TABLE_$')
     # Base as a whole reads clocks and draws random numbers; these two layers may not use that.
     while read -r name; do
         fault "src/$layer calls $name"
-    done < <(nm -P -u "$folder/$layer"/*.o |
+    done < <(nm -P -u "$dir/$layer"/*.o |
         awk '$1 ~ /^(clock|random|waker)_/ { print $1 }' | sort -u)
 }
 
 check_symbols() {
     local file
-    mkdir -p "$folder/base"
+    mkdir -p "$dir/base"
     for file in src/base/*.c; do
-        compile -O1 -c "$file" -o "$folder/base/$(basename "$file" .c).o"
+        compile -O1 -c "$file" -o "$dir/base/$(basename "$file" .c).o"
     done
     check_calls core "$core_calls"
     check_calls wire "$wire_calls"
@@ -145,8 +145,8 @@ check_header() {
     src/* | include/* | cli/*) name=${1#*/} ;;
     *) name=${1##*/} ;;
     esac
-    printf '#include "%s"\n#include "%s"\n' "$name" "$name" >"$folder/alone.c"
-    compile -iquote "$(dirname "$1")" -Wall -Wextra -Wpedantic -Werror -fsyntax-only "$folder/alone.c" ||
+    printf '#include "%s"\n#include "%s"\n' "$name" "$name" >"$dir/alone.c"
+    compile -iquote "$(dirname "$1")" -Wall -Wextra -Wpedantic -Werror -fsyntax-only "$dir/alone.c" ||
         fault "$1 does not compile alone"
 }
 
@@ -156,14 +156,14 @@ check_headers() {
         check_header "$header"
     done < <(find include src cli examples bindings -name node_modules -prune -o -name '*.h' -print 2>/dev/null | sort)
 
-    echo '#include <ddblock/ddblock.h>' >"$folder/public.c"
+    echo '#include <ddblock/ddblock.h>' >"$dir/public.c"
     # As an application would, with no extension of the system's asked for.
     $CC -std=c17 -Iinclude -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror \
-        -fsyntax-only "$folder/public.c" || fault 'the public header is not plain C17'
+        -fsyntax-only "$dir/public.c" || fault 'the public header is not plain C17'
     $CXX -x c++ -std=c++17 -Iinclude -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror \
-        -fsyntax-only "$folder/public.c" || fault 'the public header is not plain C++17'
+        -fsyntax-only "$dir/public.c" || fault 'the public header is not plain C++17'
     # A field that came into such a hole later would be 0 in older programs, whatever its default.
-    ! $CC -Iinclude -Wpadded -fsyntax-only "$folder/public.c" 2>&1 | grep 'padding struct size' ||
+    ! $CC -Iinclude -Wpadded -fsyntax-only "$dir/public.c" 2>&1 | grep 'padding struct size' ||
         fault 'a public struct ends with padding: move a small field, so that it has none'
 }
 
@@ -182,8 +182,8 @@ check_exports() {
 }
 
 [ $# -eq 2 ] || { echo 'usage: layering.sh includes|symbols|headers ROOT | exports LIBRARY' >&2; exit 64; }
-folder=$(mktemp -d)
-trap 'rm -rf "$folder"' EXIT
+dir=$(mktemp -d)
+trap 'rm -rf "$dir"' EXIT
 flags=$(pkg-config --cflags libcurl libcrypto jansson sqlite3)
 case $1 in
 exports) check_exports "$2" ;;

@@ -27,13 +27,13 @@ async function useAll(copies)
 }
 
 /* The package, loaded once more. */
-function loadAgain(folder)
+function loadAgain(dir)
 {
-    for (const file of Object.keys(require.cache).filter(name => name.startsWith(folder)))
+    for (const file of Object.keys(require.cache).filter(name => name.startsWith(dir)))
     {
         delete require.cache[file];
     }
-    return require(folder);
+    return require(dir);
 }
 
 test("loaded twelve times, as by tests that empty require's cache", async () =>
@@ -51,14 +51,14 @@ test("loaded twelve times, as by tests that empty require's cache", async () =>
 
 test("two copies in node_modules", async () =>
 {
-    const folder = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-"));
+    const dir = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-"));
 
     for (const part of ["lib", "build", "package.json"])
     {
-        fs.cpSync(path.join(support.PACKAGE, part), path.join(folder, part), { recursive: true });
+        fs.cpSync(path.join(support.PACKAGE, part), path.join(dir, part), { recursive: true });
     }
-    await useAll([require(support.PACKAGE), require(folder)]);
-    fs.rmSync(folder, { recursive: true });
+    await useAll([require(support.PACKAGE), require(dir)]);
+    fs.rmSync(dir, { recursive: true });
 });
 
 test("jest, whose test files have copies of their own", () =>

@@ -121,8 +121,8 @@ async function refused(options)
 test("region, keys, session token and profile", async () =>
 {
     const keys = { accessKeyId: "AKIDONE", secretAccessKey: "made-up" };
-    const folder = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-"));
-    const file = path.join(folder, "credentials");
+    const dir = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-"));
+    const file = path.join(dir, "credentials");
     const environment = { ...process.env };
 
     const plain = await refused({ region: "eu-west-3", ...keys, sessionToken: "of-a-session" });
@@ -137,14 +137,14 @@ test("region, keys, session token and profile", async () =>
     delete process.env.AWS_SECRET_ACCESS_KEY;
     const profile = await refused({ region: "eu-west-3", profile: "other" });
     process.env = environment;
-    fs.rmSync(folder, { recursive: true });
+    fs.rmSync(dir, { recursive: true });
     assert.match(profile.authorization, /Credential=AKIDTWO\//);
 });
 
 test("over TLS, with a certificate that only caFile has", async () =>
 {
-    const folder = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-"));
-    const [key, caFile] = ["key.pem", "certificate.pem"].map(name => path.join(folder, name));
+    const dir = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-"));
+    const [key, caFile] = ["key.pem", "certificate.pem"].map(name => path.join(dir, name));
     const emulator = new URL(support.ENDPOINT);
 
     execFileSync("openssl", ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=emulator", "-days", "2",
@@ -161,7 +161,7 @@ test("over TLS, with a certificate that only caFile has", async () =>
     await assert.rejects(new FailOpen({ ...OPEN, dynamodb: place }).acquireLock("over TLS"), { status: "UNAVAILABLE" });
     server.closeAllConnections?.();
     server.close();
-    fs.rmSync(folder, { recursive: true });
+    fs.rmSync(dir, { recursive: true });
 });
 
 test("caFile", async () =>

@@ -12,7 +12,7 @@ const support = require("./support.js");
 
 const ORIGINAL = path.join(support.MODULES, "dynamodb-lock-client");
 const PRELOAD = path.join(__dirname, "preload.js");
-const FOLDER = path.join(__dirname, "programs");
+const DIR = path.join(__dirname, "programs");
 const EXPECTED = {
     "command.js": { out: "token 1\nended with 3\n", code: 3 },
     "lambda.js": { out: "409 200\n200\n", code: 0 },
@@ -23,7 +23,7 @@ const EXPECTED = {
     "worker.js": { out: "{\"red\":[1,2],\"blue\":[1,2]} 0\n", code: 0 }
 };
 
-for (const name of fs.readdirSync(FOLDER))
+for (const name of fs.readdirSync(DIR))
 {
     for (const [whose, PROGRAM_IMPORTS] of [["the original", ORIGINAL], ["the drop-in", support.PACKAGE]])
     {
@@ -32,7 +32,7 @@ for (const name of fs.readdirSync(FOLDER))
             const ran = await support.run(`
                 const support = require(process.env.SUPPORT);
                 Promise.all([support.createTable("locks"), support.createTable("sorted", "SS")])
-                    .then(() => require(${JSON.stringify(path.join(FOLDER, name))}));`, {
+                    .then(() => require(${JSON.stringify(path.join(DIR, name))}));`, {
                 args: ["-r", PRELOAD],
                 env: { PROGRAM_IMPORTS, NODE_TEST_KEY: `RUN${crypto.randomBytes(8).toString("hex")}` }
             });

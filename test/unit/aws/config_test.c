@@ -7,7 +7,7 @@
 
 #include "aws/shared_files.h"
 #include "support/fake_environment.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 static const ddblock_dynamodb_options no_options;
 
@@ -27,23 +27,23 @@ static struct aws_config *load(const struct environment *environment, ddblock_er
 
 TEST(where_they_lie)
 {
-    struct folder folder;
+    struct temp_dir dir;
     struct aws_config *config;
     ddblock_error error = {0};
     static char long_name[5000];
     char path[256];
 
-    folder_make(&folder);
-    folder_put(&folder, ".aws/config", "[default]\nk = home\n", NULL);
-    folder_put(&folder, "other", "[default]\nk = other\n", path);
+    temp_dir_make(&dir);
+    temp_dir_put(&dir, ".aws/config", "[default]\nk = home\n", NULL);
+    temp_dir_put(&dir, "other", "[default]\nk = other\n", path);
 
-    config = load(FAKE_ENVIRONMENT("HOME", folder.path), &error);
+    config = load(FAKE_ENVIRONMENT("HOME", dir.path), &error);
     assert_string_equal(aws_config_profile(config, "default", "k"), "home");
     aws_config_destroy(config);
-    config = load(FAKE_ENVIRONMENT("HOME", folder.path, "AWS_CONFIG_FILE", path), &error);
+    config = load(FAKE_ENVIRONMENT("HOME", dir.path, "AWS_CONFIG_FILE", path), &error);
     assert_string_equal(aws_config_profile(config, "default", "k"), "other");
     aws_config_destroy(config);
-    config = load(FAKE_ENVIRONMENT("HOME", folder.path, "AWS_CONFIG_FILE", "~/other"), &error);
+    config = load(FAKE_ENVIRONMENT("HOME", dir.path, "AWS_CONFIG_FILE", "~/other"), &error);
     assert_string_equal(aws_config_profile(config, "default", "k"), "other");
     assert_string_equal(aws_config_names(config), "~/other and ~/.aws/credentials");
     aws_config_destroy(config);
@@ -54,12 +54,12 @@ TEST(where_they_lie)
     assert_non_null(config);
     aws_config_destroy(config);
     config = load(FAKE_ENVIRONMENT("AWS_CONFIG_FILE", "/dev/null", "AWS_SHARED_CREDENTIALS_FILE",
-                                   "/dev/null", "HOME", folder.path),
+                                   "/dev/null", "HOME", dir.path),
                   &error);
     assert_non_null(config);
     assert_false(aws_config_has_profile(config, "default"));
     aws_config_destroy(config);
-    assert_null(load(FAKE_ENVIRONMENT("AWS_CONFIG_FILE", folder.path), &error));
+    assert_null(load(FAKE_ENVIRONMENT("AWS_CONFIG_FILE", dir.path), &error));
     assert_int_equal(error.status, DDBLOCK_INVALID);
     assert_non_null(strstr(error.message, " is not a regular file"));
     /* A file that was named is not taken for none, nor for another one. */
@@ -72,12 +72,12 @@ TEST(where_they_lie)
     config = load(FAKE_ENVIRONMENT("AWS_CONFIG_FILE", "~/other"), &error);
     assert_false(aws_config_has_profile(config, "default"));
     aws_config_destroy(config);
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
 }
 
 TEST(who_may_not_look)
 {
-    struct folder folder;
+    struct temp_dir dir;
     struct aws_config *config;
     ddblock_error error = {0};
     char path[256];
@@ -85,18 +85,18 @@ TEST(who_may_not_look)
     if (geteuid() == 0) {
         skip(); /* root may read everything */
     }
-    folder_make(&folder);
-    folder_put(&folder, ".aws/config", "[default]\n", path);
+    temp_dir_make(&dir);
+    temp_dir_put(&dir, ".aws/config", "[default]\n", path);
     assert_int_equal(chmod(path, 0), 0);
-    config = load(FAKE_ENVIRONMENT("HOME", folder.path), &error);
+    config = load(FAKE_ENVIRONMENT("HOME", dir.path), &error);
     assert_non_null(config);
     aws_config_destroy(config);
     assert_null(load(FAKE_ENVIRONMENT("AWS_CONFIG_FILE", path), &error));
     assert_non_null(strstr(error.message, " may not be read by this user"));
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
 }
 
-static struct folder home;
+static struct temp_dir home;
 
 static char *find_home(void)
 {
@@ -115,13 +115,13 @@ TEST(without_a_variable_for_the_home_directory)
 
     assert_string_equal(own, getpwuid(getuid())->pw_dir);
     free(own);
-    folder_make(&home);
-    folder_put(&home, ".aws/config", "[default]\nk = v\n", NULL);
+    temp_dir_make(&home);
+    temp_dir_put(&home, ".aws/config", "[default]\nk = v\n", NULL);
     config = load(&environment, &error);
     assert_string_equal(aws_config_profile(config, "default", "k"), "v");
     assert_null(strstr(aws_config_names(config), "HOME is not set"));
     aws_config_destroy(config);
-    folder_remove(&home);
+    temp_dir_remove(&home);
     config = load(FAKE_ENVIRONMENT(NULL), &error);
     assert_non_null(strstr(aws_config_names(config), "HOME is not set"));
     aws_config_destroy(config);
@@ -129,22 +129,22 @@ TEST(without_a_variable_for_the_home_directory)
 
 TEST(profiles_and_sections)
 {
-    struct folder folder;
+    struct temp_dir dir;
     struct aws_config *config;
     ddblock_error error = {0};
     char long_name[600] = {0};
 
     memset(long_name, 'a', sizeof(long_name) - 1);
-    folder_make(&folder);
-    folder_put(&folder, ".aws/config",
-               "[default]\na = plain\nb = plain\n[profile default]\na = named\n"
-               "[profile x]\nservices = s\nendpoint_url = http://own\na =\n"
-               "[y]\na = 1\n"
-               "[sso-session x]\na = session\n"
-               "[services s]\nsts =\n  endpoint_url = http://sts\n",
-               NULL);
-    folder_put(&folder, ".aws/credentials", "[z]\na = 1\n[profile w]\n", NULL);
-    config = load(FAKE_ENVIRONMENT("HOME", folder.path), &error);
+    temp_dir_make(&dir);
+    temp_dir_put(&dir, ".aws/config",
+                 "[default]\na = plain\nb = plain\n[profile default]\na = named\n"
+                 "[profile x]\nservices = s\nendpoint_url = http://own\na =\n"
+                 "[y]\na = 1\n"
+                 "[sso-session x]\na = session\n"
+                 "[services s]\nsts =\n  endpoint_url = http://sts\n",
+                 NULL);
+    temp_dir_put(&dir, ".aws/credentials", "[z]\na = 1\n[profile w]\n", NULL);
+    config = load(FAKE_ENVIRONMENT("HOME", dir.path), &error);
     assert_non_null(config);
     assert_string_equal(aws_config_profile(config, "default", "a"), "named");
     assert_null(aws_config_profile(config, "default", "b")); /* as for the SDKs */
@@ -160,7 +160,7 @@ TEST(profiles_and_sections)
     assert_false(aws_config_has_profile(config, long_name));
     assert_null(aws_config_profile(config, long_name, "a"));
     aws_config_destroy(config);
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
 }
 
 /* Later changes of the program to its environment and its strings have no effect. */

@@ -1,8 +1,8 @@
 /* place_test.c - region, endpoint, CA file and tries, by options, environment and profile. */
 #include "support/testing.h"
 
-#include "support/folder.h"
 #include "support/session_case.h"
+#include "support/temp_dir.h"
 
 static const ddblock_dynamodb_options no_options;
 
@@ -189,13 +189,13 @@ static struct aws_session *opened_with_config(const char *config)
 {
     const ddblock_dynamodb_options options = {.profile = "mine"};
     struct aws_session *session;
-    struct folder folder;
+    struct temp_dir dir;
 
-    folder_make(&folder);
-    folder_write(&folder, config);
-    session = opened(&options, FAKE_ENVIRONMENT("AWS_CONFIG_FILE", folder.file,
+    temp_dir_make(&dir);
+    temp_dir_write(&dir, config);
+    session = opened(&options, FAKE_ENVIRONMENT("AWS_CONFIG_FILE", dir.file,
                                                 "AWS_SHARED_CREDENTIALS_FILE", "/nonexistent"));
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
     return session;
 }
 

@@ -4,7 +4,7 @@
 #include "aws/credentials/service.h"
 #include "aws/region.h"
 #include "support/fake_environment.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 struct row {
     const char *profile; /* what the profile "p" says; NULL: nothing */
@@ -52,8 +52,8 @@ static const struct row rows[] = {
 
 static void check(const struct row *row)
 {
-    struct folder folder;
-    const char *variables[] = {"AWS_CONFIG_FILE", folder.file, row->name, row->value, NULL};
+    struct temp_dir dir;
+    const char *variables[] = {"AWS_CONFIG_FILE", dir.file, row->name, row->value, NULL};
     const struct environment environment = {.get = fake_environment_get, .user = variables};
     const ddblock_dynamodb_options options = {.region = row->region};
     struct aws_settings *settings;
@@ -63,9 +63,9 @@ static void check(const struct row *row)
     char text[256];
     struct region region = {0};
 
-    folder_make(&folder);
+    temp_dir_make(&dir);
     snprintf(text, sizeof(text), "[profile p]\n%s\n", row->profile != NULL ? row->profile : "");
-    folder_write(&folder, text);
+    temp_dir_write(&dir, text);
     settings = aws_settings_create(&options, &environment);
     assert_non_null(settings);
     assert_int_equal(lookup_open(settings, &lookup, NULL), DDBLOCK_OK);
@@ -79,7 +79,7 @@ static void check(const struct row *row)
     }
     lookup_close(&lookup);
     aws_settings_destroy(settings);
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
 }
 
 TEST(where_they_are)

@@ -10,7 +10,7 @@
 #include "aws/credentials/subprocess.h"
 #include "base/clock.h"
 #include "support/child.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 enum { LONG_MS = 60000 };
 
@@ -83,7 +83,7 @@ TEST(its_signals_are_the_default_ones)
 /* Kills what it has started, too. */
 TEST(when_its_time_is_over)
 {
-    struct folder folder;
+    struct temp_dir dir;
     struct instant start = clock_now();
     ddblock_error error = {0};
     char command[512];
@@ -91,12 +91,12 @@ TEST(when_its_time_is_over)
     FILE *file;
     long pid = 0;
 
-    folder_make(&folder);
-    snprintf(command, sizeof(command), "sleep 50 & echo $! >%s; wait", folder.file);
+    temp_dir_make(&dir);
+    snprintf(command, sizeof(command), "sleep 50 & echo $! >%s; wait", dir.file);
     assert_int_equal(run(command, 1000, text, sizeof(text), &error), DDBLOCK_UNAVAILABLE);
     assert_string_equal(error.message, "took longer than 1 s");
     assert_true(duration_to_ms(instant_until(start, clock_now())) < 40000);
-    file = fopen(folder.file, "r");
+    file = fopen(dir.file, "r");
     assert_non_null(file);
     assert_int_equal(fscanf(file, "%ld", &pid), 1);
     fclose(file);
@@ -108,7 +108,7 @@ TEST(when_its_time_is_over)
         usleep(50000);
         assert_true(i < 199);
     }
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
 }
 
 /* Processes that it leaves running in the background may keep its output open. */

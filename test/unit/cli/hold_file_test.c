@@ -15,18 +15,18 @@
 #include "hold_file/format.h"
 #include "hold_file/liveness.h"
 #include "hold_file/storage.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
-static struct folder folder;
+static struct temp_dir dir;
 static struct hold_file file;
 static struct hold_file other;
 
 static int set_up(void **state)
 {
     (void)state;
-    folder_make(&folder);
-    hold_file_init(&file, folder.file);
-    hold_file_init(&other, folder.file);
+    temp_dir_make(&dir);
+    hold_file_init(&file, dir.file);
+    hold_file_init(&other, dir.file);
     return 0;
 }
 
@@ -35,7 +35,7 @@ static int tear_down(void **state)
     (void)state;
     hold_file_finish(&file);
     hold_file_finish(&other);
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
     return 0;
 }
 
@@ -86,7 +86,7 @@ TEST_WITH(what_was_written_is_read, set_up, tear_down)
     struct stat stat = {0};
 
     create();
-    assert_int_equal(lstat(folder.file, &stat), 0);
+    assert_int_equal(lstat(dir.file, &stat), 0);
     assert_int_equal(stat.st_mode & 07777, 0600);
     read_other();
     assert_int_equal(other.state, HOLD_HELD);
@@ -126,7 +126,7 @@ TEST_WITH(the_state_is_written_in_place, set_up, tear_down)
     assert_true(other.deadline_ms == 5);
     assert_int_equal(hold_file_state_now(&other), HOLD_LOST);
     hold_file_finish(&other);
-    hold_file_init(&other, folder.file);
+    hold_file_init(&other, dir.file);
     read_other(); /* the rest stands as it was */
     assert_int_equal(other.token, 7);
 }
@@ -152,11 +152,11 @@ TEST_WITH(a_file_that_is_read_while_it_is_written_is_whole, set_up, tear_down)
 
 TEST_WITH(only_a_file_that_is_not_there_is_gone, set_up, tear_down)
 {
-    char inner[sizeof(folder.path) + 8];
+    char inner[sizeof(dir.path) + 8];
     char path[sizeof(inner) + 8];
     char away[sizeof(inner) + 8];
 
-    (void)snprintf(inner, sizeof(inner), "%s/inner", folder.path);
+    (void)snprintf(inner, sizeof(inner), "%s/inner", dir.path);
     (void)snprintf(path, sizeof(path), "%s/hold", inner);
     (void)snprintf(away, sizeof(away), "%s.away", inner);
     assert_int_equal(mkdir(inner, 0700), 0);
@@ -212,7 +212,7 @@ static void expect_no_hold_file(void)
     bool absent = false;
 
     hold_file_finish(&other);
-    hold_file_init(&other, folder.file);
+    hold_file_init(&other, dir.file);
     assert_int_equal(hold_file_read(&other, &absent, &error), DDBLOCK_INVALID);
     assert_non_null(strstr(error.message, "hold file"));
 }
@@ -230,20 +230,20 @@ TEST_WITH(anything_else_is_refused, set_up, tear_down)
     for (size_t i = 0; i < size; i += size / 97) {
         memcpy(cut, text, i);
         cut[i] = '\0';
-        folder_write(&folder, cut);
-        assert_int_equal(chmod(folder.file, 0600), 0);
+        temp_dir_write(&dir, cut);
+        assert_int_equal(chmod(dir.file, 0600), 0);
         hold_file_finish(&other);
-        hold_file_init(&other, folder.file);
+        hold_file_init(&other, dir.file);
         (void)hold_file_read(&other, &(bool){false}, NULL);
     }
-    folder_write(&folder, "state = held 5 held 5\n");
-    assert_int_equal(chmod(folder.file, 0600), 0);
+    temp_dir_write(&dir, "state = held 5 held 5\n");
+    assert_int_equal(chmod(dir.file, 0600), 0);
     expect_no_hold_file();
-    folder_write(&folder, text);
-    assert_int_equal(chmod(folder.file, 0640), 0);
+    temp_dir_write(&dir, text);
+    assert_int_equal(chmod(dir.file, 0640), 0);
     expect_no_hold_file(); /* others can read it */
-    assert_int_equal(unlink(folder.file), 0);
-    assert_int_equal(symlink("/dev/null", folder.file), 0);
+    assert_int_equal(unlink(dir.file), 0);
+    assert_int_equal(symlink("/dev/null", dir.file), 0);
     expect_no_hold_file();
 }
 

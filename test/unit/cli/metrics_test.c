@@ -11,7 +11,7 @@
 #include "output/job_metrics.h"
 #include "output/metrics_file.h"
 #include "output/metrics_text.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 static pthread_mutex_t disk = PTHREAD_MUTEX_INITIALIZER;
 
@@ -28,12 +28,12 @@ int __wrap_fsync(int fd)
 TEST(a_disk_that_hangs_delays_the_end_for_a_moment_only)
 {
     static char path[256]; /* the thread may outlive the test */
-    struct folder folder;
+    struct temp_dir dir;
     struct instant before;
     int64_t took_ms;
 
-    folder_make(&folder);
-    folder_put(&folder, "job.prom", "", path);
+    temp_dir_make(&dir);
+    temp_dir_put(&dir, "job.prom", "", path);
     (void)pthread_mutex_lock(&disk);
     metrics_file_start(path, "lock");
     before = clock_now();
@@ -44,7 +44,7 @@ TEST(a_disk_that_hangs_delays_the_end_for_a_moment_only)
     print_message("%d ms\n", (int)took_ms);
     assert_in_range(took_ms, 0, 20000); /* one second on a machine that is not busy */
     metrics_file_end(0, 75);            /* waits for the disk, which is well again */
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
 }
 
 TEST(the_largest_token_keeps_all_its_digits)

@@ -10,7 +10,7 @@
 #include "options/suggest.h"
 #include "output/message.h"
 
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 /* ------------------------------------------------------------------ files */
 
@@ -92,15 +92,15 @@ TEST(a_file_has_an_end)
 
 /* ------------------------------------------------------------------ sources */
 
-static struct folder folder;
+static struct temp_dir dir;
 static struct run_options run_options;
 static ddblock_error error;
 
 /* Parses "run" and these arguments, with that configuration. */
 static ddblock_status parse(const char *text, int argc, const char *const *argv)
 {
-    folder_write(&folder, text);
-    assert_int_equal(setenv("DDBLOCK_CONFIG", folder.file, 1), 0);
+    temp_dir_write(&dir, text);
+    assert_int_equal(setenv("DDBLOCK_CONFIG", dir.file, 1), 0);
     memset(&error, 0, sizeof(error));
     return run_options_parse(&run_options, argc, (char **)(uintptr_t)argv, &error);
 }
@@ -229,7 +229,7 @@ TEST_WITH(a_file_that_is_named_must_be_there, set_up, NULL)
                      DDBLOCK_INVALID);
     assert_string_equal(error.message, "it is not a regular file");
     assert_int_equal(setenv("DDBLOCK_CONFIG", "", 1), 0);
-    assert_int_equal(setenv("XDG_CONFIG_HOME", "/no/such/folder", 1), 0);
+    assert_int_equal(setenv("XDG_CONFIG_HOME", "/no/such/dir", 1), 0);
     assert_int_equal(run_options_parse(&run_options, 5, (char **)(uintptr_t)argv, &error),
                      DDBLOCK_OK);
 }
@@ -266,18 +266,18 @@ TEST(the_nearest_word_is_meant)
     assert_null(suggest(huge));
 }
 
-static int make_folder(void **state)
+static int make_dir(void **state)
 {
     (void)state;
-    folder_make(&folder);
+    temp_dir_make(&dir);
     return 0;
 }
 
-static int remove_folder(void **state)
+static int remove_dir(void **state)
 {
     (void)state;
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
     return 0;
 }
 
-TEST_PROGRAM_WITH(make_folder, remove_folder)
+TEST_PROGRAM_WITH(make_dir, remove_dir)

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "lock/state_file.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 
 int __real_mkdir(const char *path, mode_t mode);
 int __wrap_mkdir(const char *path, mode_t mode);
@@ -18,17 +18,17 @@ int __wrap_mkdir(const char *path, mode_t mode)
     return __real_mkdir(path, mode);
 }
 
-TEST_WITH(jobs_that_create_the_directory_together_use_one_file, folder_set_up, folder_tear_down)
+TEST_WITH(jobs_that_create_the_directory_together_use_one_file, temp_dir_set_up, temp_dir_tear_down)
 {
-    const struct folder *folder = *state;
+    const struct temp_dir *dir = *state;
     char path[256];
     int fd;
 
-    (void)snprintf(path, sizeof(path), "%s/state", folder->path);
+    (void)snprintf(path, sizeof(path), "%s/state", dir->path);
     assert_int_equal(setenv("XDG_STATE_HOME", path, 1), 0);
     fd = state_file_open("sightings", true);
     assert_true(fd >= 0);
     assert_int_equal(close(fd), 0);
-    (void)snprintf(path, sizeof(path), "%s/state/ddblock/sightings", folder->path);
+    (void)snprintf(path, sizeof(path), "%s/state/ddblock/sightings", dir->path);
     assert_int_equal(access(path, F_OK), 0);
 }

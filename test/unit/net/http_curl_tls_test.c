@@ -32,12 +32,12 @@ TEST(a_certificate_that_is_not_trusted)
 
     http_case_open_tls(&c, "IP:127.0.0.1", NULL, 0);
     c.client->operations->destroy(c.client, false);
-    (void)snprintf(other, sizeof(other), "%s/other.pem", c.folder.path);
-    certificate_make("IP:127.0.0.1", c.folder.file, other);
+    (void)snprintf(other, sizeof(other), "%s/other.pem", c.dir.path);
+    certificate_make("IP:127.0.0.1", c.dir.file, other);
     (void)snprintf(url, sizeof(url), "https://127.0.0.1:%u", http_server_port(c.server));
-    http_case_open_client(&c, url, c.folder.file);
+    http_case_open_client(&c, url, c.dir.file);
     expect_failure(http_case_ask(&c), HTTP_NOT_SENT, "certificate problem");
-    expect_failure(http_case_ask(&c), HTTP_NOT_SENT, c.folder.file);
+    expect_failure(http_case_ask(&c), HTTP_NOT_SENT, c.dir.file);
     c.client->operations->destroy(c.client, false);
     http_case_open_client(&c, url, NULL);
     expect_failure(http_case_ask(&c), HTTP_NOT_SENT, "(trusted are those in ");
@@ -60,7 +60,7 @@ TEST(a_file_without_certificates)
     struct http_case c;
 
     http_case_open_tls(&c, "IP:127.0.0.1", NULL, 0);
-    folder_write(&c.folder, "");
+    temp_dir_write(&c.dir, "");
     expect_failure(http_case_ask(&c), HTTP_NOT_SENT, "there are no CA certificates in");
     http_case_close(&c);
 }
@@ -86,7 +86,7 @@ TEST(the_ca_file_is_parsed_once)
         &c, "IP:127.0.0.1",
         STEPS({STEP_REPLY_CLOSE, REPLY_200_CLOSE}, {STEP_REPLY_CLOSE, REPLY_200_CLOSE}));
     http_case_expect_200(&c);
-    assert_int_equal(unlink(c.folder.file), 0);
+    assert_int_equal(unlink(c.dir.file), 0);
     http_case_await_closed(&c);
     http_case_expect_200(&c);
     assert_int_equal(http_server_connections(c.server), 2);
@@ -100,8 +100,8 @@ TEST(a_ca_file_that_has_changed_is_read_again)
 
     http_case_open_tls(&c, "IP:127.0.0.1", STEPS({STEP_REPLY_CLOSE, REPLY_200_CLOSE}));
     http_case_expect_200(&c);
-    (void)snprintf(other, sizeof(other), "%s/other.pem", c.folder.path);
-    certificate_make("IP:127.0.0.1", c.folder.file, other);
+    (void)snprintf(other, sizeof(other), "%s/other.pem", c.dir.path);
+    certificate_make("IP:127.0.0.1", c.dir.file, other);
     expect_failure(http_case_ask(&c), HTTP_NOT_SENT, "certificate problem");
     http_case_close(&c);
 }

@@ -7,8 +7,8 @@
 #include "base/clock.h"
 #include "net/http_fetch.h"
 #include "support/certificate.h"
-#include "support/folder.h"
 #include "support/http_server.h"
+#include "support/temp_dir.h"
 
 struct world {
     struct http_server *server;
@@ -156,26 +156,26 @@ TEST(no_reply_in_time)
 
 TEST(tls)
 {
-    struct folder folder;
+    struct temp_dir dir;
     char key[256];
     struct world w;
 
-    folder_make(&folder);
-    snprintf(key, sizeof(key), "%s/key.pem", folder.path);
-    certificate_make("IP:127.0.0.1", folder.file, key);
+    temp_dir_make(&dir);
+    snprintf(key, sizeof(key), "%s/key.pem", dir.path);
+    certificate_make("IP:127.0.0.1", dir.file, key);
     begin(&w, NULL, 0, key, "127.0.0.1");
-    w.request.ca_file = folder.file;
+    w.request.ca_file = dir.file;
     assert_int_equal(fetch(&w), HTTP_REPLIED);
     w.request.ca_file = NULL; /* the system's know nothing of it */
     expect_failure(&w, HTTP_NOT_SENT, "cannot reach https://127.0.0.1:");
     end(&w);
 
-    certificate_make("DNS:elsewhere.example", folder.file, key);
+    certificate_make("DNS:elsewhere.example", dir.file, key);
     begin(&w, NULL, 0, key, "127.0.0.1");
-    w.request.ca_file = folder.file;
+    w.request.ca_file = dir.file;
     expect_failure(&w, HTTP_NOT_SENT, "cannot reach https://127.0.0.1:");
     end(&w);
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
 }
 
 TEST(proxies)

@@ -7,7 +7,7 @@
 #include "base/clock.h"
 #include "store/dynamodb/store.h"
 #include "store/open.h"
-#include "support/folder.h"
+#include "support/temp_dir.h"
 #include "support/wrapped_memory.h"
 #include "wire/ini.h"
 #include "wire/sigv4.h"
@@ -195,18 +195,18 @@ TEST(locks_in_memory)
 static bool use_file(void)
 {
     struct store *store = NULL;
-    struct folder folder;
+    struct temp_dir dir;
     ddblock_file_options options;
     bool all_well = false;
 
-    folder_make(&folder);
+    temp_dir_make(&dir);
     ddblock_file_options_init(&options);
-    options.path = folder.file;
+    options.path = dir.file;
     if (store_file_open(&options, &store, NULL) == DDBLOCK_OK) {
         all_well = use_store(store);
     }
     store_destroy(store, false);
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
     return all_well;
 }
 
@@ -332,15 +332,15 @@ TEST(locks_in_dynamodb)
 static bool examine_file(void)
 {
     ddblock_file_options options;
-    struct folder folder;
+    struct temp_dir dir;
     ddblock_status status;
 
-    folder_make(&folder);
+    temp_dir_make(&dir);
     ddblock_file_options_init(&options);
-    options.path = folder.file;
+    options.path = dir.file;
     status = ddblock_file_examine(&options, NULL, NULL, NULL);
     assert_true(status == DDBLOCK_OK || status == DDBLOCK_NO_MEMORY);
-    folder_remove(&folder);
+    temp_dir_remove(&dir);
     return status == DDBLOCK_OK;
 }
 
