@@ -48,7 +48,7 @@ struct list {
     struct listing_filter filter;
     const char *prefix;
     struct key_value prefix_value;
-    int64_t limit;
+    int64_t count_max; /* --limit */
     int64_t patience_ms;
     bool stale;
     bool json;
@@ -104,7 +104,7 @@ static ddblock_status take(void *user, int id, const char *value, ddblock_error 
         }
         return status;
     case LIST_LIMIT:
-        return number_parse("--limit", value, 1, LISTING_MAX, &list->limit, error);
+        return number_parse("--limit", value, 1, LISTING_MAX, &list->count_max, error);
     case LIST_JSON:
         list->json = true;
         return DDBLOCK_OK;
@@ -241,8 +241,8 @@ static ddblock_status list_stale(struct list *list, ddblock_store *store, ddbloc
     } else {
         listing_cut(&listing, 0); /* none was checked, and their holders may be alive */
     }
-    if (list->limit > 0) {
-        listing_cut(&listing, (size_t)list->limit);
+    if (list->count_max > 0) {
+        listing_cut(&listing, (size_t)list->count_max);
     }
     print(list, &listing, true);
     if (unknown > 0) {
@@ -264,7 +264,7 @@ static int list_locks(void *user, const struct location *location, ddblock_store
     if (list->stale) {
         status = list_stale(list, *store, &error);
     } else {
-        list->filter.limit = (size_t)list->limit;
+        list->filter.count_max = (size_t)list->count_max;
         status = list_all(list, *store, &error);
     }
     if (status == DDBLOCK_OK && list->rows_missing) {

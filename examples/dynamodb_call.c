@@ -15,8 +15,8 @@ struct answer {
 static size_t keep(char *data, size_t one, size_t size, void *user)
 {
     struct answer *answer = user;
-    size_t room = answer->size - 1 - answer->used;
-    size_t kept = size < room ? size : room;
+    size_t space = answer->size - 1 - answer->used;
+    size_t kept = size < space ? size : space;
 
     (void)one; /* it is always 1 */
     memcpy(answer->text + answer->used, data, kept);

@@ -77,7 +77,7 @@ inline settle(x)
     C.count = 1
 }
 
-inline unwatch()
+inline unobserve()
 {
     C.observing = 0;
     C.wait = 0;
@@ -132,13 +132,13 @@ inline acquire_written(x)
 {
     if
     :: IS_CLOSED(c) ->
-        unwatch();
+        unobserve();
         MOVE(HELD)
     :: !IS_CLOSED(c) && C.left[x] > 0 ->
         C.deadline = C.left[x];
         C.token = C.told.token;
         settle(x);
-        unwatch();
+        unobserve();
         begin_run();
         MOVE(HELD)
     :: else ->
@@ -187,7 +187,7 @@ inline wait_item()
 #else
     :: C.told.kind == ABSENT || (!IS_CLOSED(c) && C.told.kind == OPEN && !C.told.live) ->
 #endif
-        unwatch();
+        unobserve();
         todo = DO_ACQUIRE
     :: else ->
         if
@@ -381,7 +381,7 @@ inline handle()
 {
     if
     :: C.under_way == TAKE_OVER && (outcome == REFUSED || outcome == BARE_REFUSED) ->
-        unwatch() /* the observed version is gone: start a new observation */
+        unobserve() /* the observed version is gone: start a new observation */
     :: else
     fi;
     C.under_way = 0;
@@ -431,7 +431,7 @@ inline add_guid()
 inline give_up()
 {
 #if !REMEMBERS
-    unwatch();
+    unobserve();
 #endif
     if
 #ifdef MUTANT_NOTHING_GIVEN_BACK
@@ -763,7 +763,7 @@ proctype ours(byte c)
             :: true
             :: MAY_HAUNT -> d_step { haunt() }
             fi;
-            d_step { unwatch() };
+            d_step { unobserve() };
             todo = DO_RESET
 #endif
         fi;

@@ -245,7 +245,7 @@ inline run_loop()
     }
 }
 
-/* call_wait(), until the answer has come; the first wait may have a time limit. */
+/* call_wait(), until the answer has come; the first wait may have a timeout. */
 inline wait()
 {
     do

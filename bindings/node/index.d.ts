@@ -104,7 +104,7 @@ export interface Holder {
     readonly data?: string;
 }
 
-/** How a run can fail: by itself, at its time limit, on request, or by losing its lock. */
+/** How a run can fail: by itself, by a timeout, on request, or by losing its lock. */
 export type RunFailure = "failed" | "timeout" | "stopped" | "lost";
 
 /** One run of a job. Times are those of its machine's clock. */

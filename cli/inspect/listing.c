@@ -198,7 +198,7 @@ ddblock_status listing_read_part(struct listing *listing, ddblock_list *list,
                                  const struct listing_filter *filter, bool *ret_more,
                                  ddblock_error *error)
 {
-    size_t most = filter->limit > 0 ? filter->limit : LISTING_MAX;
+    size_t most = filter->count_max > 0 ? filter->count_max : LISTING_MAX;
     ddblock_status status = DDBLOCK_OK;
     bool more = true;
 
@@ -214,7 +214,7 @@ ddblock_status listing_read_part(struct listing *listing, ddblock_list *list,
         }
     }
     listing_sort(listing);
-    *ret_more = status == DDBLOCK_OK && more && filter->limit == 0;
+    *ret_more = status == DDBLOCK_OK && more && filter->count_max == 0;
     return status;
 }
 

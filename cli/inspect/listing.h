@@ -35,7 +35,7 @@ struct listing_filter {
     bool expiring;             /* only held locks that fail open, and no pauses */
     bool jobs;                 /* only locks with a run of a job */
     int64_t done_since_ms;     /* only jobs whose last success is older; 0: all */
-    size_t limit;              /* the most locks to list; 0: no maximum */
+    size_t count_max;          /* the most locks to list; 0: no maximum */
 };
 
 /* Starts listing the locks that match the filter. */

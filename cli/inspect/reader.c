@@ -128,13 +128,13 @@ bool reader_take(struct reader *reader, struct snapshot *ret_snapshot)
 
 bool reader_stop(struct reader *reader)
 {
-    struct timespec limit = time_after(END_MS_MAX);
+    struct timespec deadline = time_after(END_MS_MAX);
 
     (void)pthread_mutex_lock(&reader->mutex);
     reader->stop = true;
     (void)pthread_cond_signal(&reader->wake);
     (void)pthread_mutex_unlock(&reader->mutex);
-    if (pthread_clockjoin_np(reader->thread, NULL, CLOCK_MONOTONIC, &limit) != 0) {
+    if (pthread_clockjoin_np(reader->thread, NULL, CLOCK_MONOTONIC, &deadline) != 0) {
         return false;
     }
     listing_finish(&reader->snapshot.locks);

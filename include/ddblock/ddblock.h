@@ -357,7 +357,7 @@ typedef struct ddblock_client_options {
                                     100000; default 500. The holder gives the lock up
                                     twice this share of the lease (at least 1 ms) early */
     int64_t max_hold_ms;         /* fail-open: no heartbeats after this time, so that a worker
-                                    that hangs loses the lock; default 0: no limit */
+                                    that hangs loses the lock; default 0: no maximum */
     int64_t watchdog_ms;         /* fail-open: heartbeats are sent only while the program calls
                                     ddblock_lock_touch at least this often; default 0: off */
     int64_t settle_ms;           /* fail-open: how long a lock that was taken over is held before
@@ -1039,7 +1039,7 @@ typedef enum ddblock_result {
     DDBLOCK_RESULT_RUNNING = 0,
     DDBLOCK_RESULT_SUCCEEDED = 1,
     DDBLOCK_RESULT_FAILED = 2,
-    DDBLOCK_RESULT_TIMED_OUT = 3, /* it reached its time limit, such as max_hold_ms */
+    DDBLOCK_RESULT_TIMED_OUT = 3, /* it ran out of time, such as at max_hold_ms */
     DDBLOCK_RESULT_STOPPED = 4,   /* it was interrupted on request */
     DDBLOCK_RESULT_LOST = 5,      /* it lost its lock, for example to ddblock_break */
     DDBLOCK_RESULT_DIED = 6,      /* its heartbeats stopped, and it never released the lock */
@@ -1223,7 +1223,7 @@ DDBLOCK_API ddblock_status ddblock_file_examine(const ddblock_file_options *opti
  * Each number is consistent by itself, but two numbers may be read at slightly different times. */
 
 /* How long something took. buckets[0] counts durations up to DDBLOCK_HISTOGRAM_FIRST_US
- * microseconds. The limit of each further bucket is twice that of the one before, and the last
+ * microseconds. The bound of each further bucket is twice that of the one before, and the last
  * bucket counts everything longer. */
 #define DDBLOCK_HISTOGRAM_BUCKETS  32
 #define DDBLOCK_HISTOGRAM_FIRST_US ((uint64_t)64)

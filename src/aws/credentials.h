@@ -12,7 +12,7 @@
 enum {
     CREDENTIALS_ID_SIZE_MAX = 128,     /* IAM API reference, type AccessKey */
     CREDENTIALS_SECRET_SIZE_MAX = 256, /* 40 at AWS; compatible servers have longer ones */
-    /* AWS STS sets no limit and advises to assume none; but the server bounds all headers. */
+    /* AWS STS sets no maximum and advises to assume none; but the server bounds all headers. */
     CREDENTIALS_TOKEN_SIZE_MAX = 16 * 1024,
     CREDENTIALS_ACCOUNT_SIZE = 12,
 };

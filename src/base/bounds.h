@@ -4,7 +4,7 @@
 
 #include <stdint.h>
 
-/* DynamoDB's limits: "Service, account, and table quotas", partition and sort key length. */
+/* DynamoDB's maximums: "Service, account, and table quotas", partition and sort key length. */
 enum { PARTITION_KEY_SIZE_MAX = 2048, SORT_KEY_SIZE_MAX = 1024 };
 
 /* API reference, CreateTable: TableName has up to 1024 characters, because it may be an ARN; a

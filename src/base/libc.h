@@ -84,7 +84,7 @@ static inline int pthread_clockjoin_np(pthread_t thread, void **ret_value, clock
     return pthread_timedjoin_np(thread, ret_value, &wall);
 }
 
-/* Closes the first 1024, the usual limit; what we open ourselves is closed on exec. */
+/* Closes the first 1024, the usual maximum; what we open ourselves is closed on exec. */
 static inline int posix_spawn_file_actions_addclosefrom_np(posix_spawn_file_actions_t *actions,
                                                            int first)
 {

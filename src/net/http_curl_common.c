@@ -161,9 +161,9 @@ CURLM *http_curl_multi_init(void)
     return multi;
 }
 
-bool http_curl_set_limits(CURL *easy)
+bool http_curl_restrict(CURL *easy)
 {
-    bool ok = http_curl_limit_protocols(easy);
+    bool ok = http_curl_restrict_protocols(easy);
 
     HTTP_CURL_SET(ok, easy, CURLOPT_OPENSOCKETFUNCTION, http_curl_open_socket);
     HTTP_CURL_SET(ok, easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);

@@ -37,7 +37,7 @@ void http_curl_trust_init(struct http_curl_trust *trust, const char *ca_file, bo
 /* TLS: the versions, and the trusted certificates. False if there is no memory, as below. */
 bool http_curl_set_tls(CURL *easy, struct http_curl_trust *trust);
 
-/* CURLOPT_OPENSOCKETFUNCTION, as http_curl_set_limits() sets it: closed on exec. */
+/* CURLOPT_OPENSOCKETFUNCTION, as http_curl_restrict() sets it: closed on exec. */
 curl_socket_t http_curl_open_socket(void *user, curlsocktype purpose,
                                     struct curl_sockaddr *address);
 
@@ -46,7 +46,7 @@ curl_socket_t http_curl_open_socket(void *user, curlsocktype purpose,
 CURLM *http_curl_multi_init(void);
 
 /* The protocols, redirects and proxies that libcurl may use. */
-bool http_curl_set_limits(CURL *easy);
+bool http_curl_restrict(CURL *easy);
 
 /* What to say of a request that was not sent while this is false: libcurl only knows that there is
  * no address or no connection. */

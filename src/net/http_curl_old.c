@@ -17,7 +17,7 @@ bool http_curl_is_since(unsigned version)
 
 /* CURLOPT_PROTOCOLS goes by its number, since using its name is deprecated from 7.85 on:
  * https://curl.se/libcurl/c/CURLOPT_PROTOCOLS.html. */
-bool http_curl_limit_protocols(CURL *easy)
+bool http_curl_restrict_protocols(CURL *easy)
 {
     const CURLoption protocols = (CURLoption)(CURLOPTTYPE_LONG + 181);
 
@@ -57,7 +57,7 @@ bool http_curl_awaits_name(CURL *easy)
 
 /* The caller gives up in its own time. Then it tries another of the server's addresses, by chance.
  */
-bool http_curl_limit_connecting(CURL *easy, long timeout_ms)
+bool http_curl_set_connect_timeout(CURL *easy, long timeout_ms)
 {
     if (http_curl_is_since(0x075700)) {
         return curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, timeout_ms) == CURLE_OK;

@@ -34,7 +34,7 @@
 bool http_curl_is_since(unsigned version);
 
 /* Allows HTTP and HTTPS alone. False if that fails. */
-bool http_curl_limit_protocols(CURL *easy);
+bool http_curl_restrict_protocols(CURL *easy);
 
 /* Whether CURLOPT_PREREQFUNCTION works. Where it does not, the body of a request has to come from
  * CURLOPT_READFUNCTION, which is asked for it right before it is sent. */
@@ -50,7 +50,7 @@ bool http_curl_awaits_name(CURL *easy);
 
 /* Sets CURLOPT_CONNECTTIMEOUT_MS; for an old libcurl, what does best without it. False if that
  * fails. */
-bool http_curl_limit_connecting(CURL *easy, long timeout_ms);
+bool http_curl_set_connect_timeout(CURL *easy, long timeout_ms);
 
 /* Before 7.87 TLS writes to a broken connection without MSG_NOSIGNAL, and CURLOPT_NOSIGNAL has
  * libcurl do nothing about the SIGPIPE. These two keep it from the program, whose thread may be the

@@ -122,7 +122,7 @@ static bool set_connection(CURL *easy, struct http_origin *origin)
     if (origin->no_proxy) {
         HTTP_CURL_SET(ok, easy, CURLOPT_NOPROXY, "*");
     }
-    ok &= http_curl_limit_connecting(easy, CONNECT_TIMEOUT_MS);
+    ok &= http_curl_set_connect_timeout(easy, CONNECT_TIMEOUT_MS);
     HTTP_CURL_SET(ok, easy, CURLOPT_TCP_KEEPALIVE, 1L);
     HTTP_CURL_SET(ok, easy, CURLOPT_MAXAGE_CONN, (long)HTTP_CURL_IDLE_MAX_S);
     HTTP_CURL_SET(ok, easy, CURLOPT_BUFFERSIZE, (long)CURL_BUFFER_SIZE);
@@ -166,7 +166,7 @@ static bool make_easy(struct transfer *transfer)
         return true;
     }
     easy = curl_easy_init();
-    ok = http_curl_set_limits(easy);
+    ok = http_curl_restrict(easy);
     ok &= set_connection(easy, transfer->origin);
     ok &= http_curl_set_tls(easy, &transfer->origin->trust);
     ok &= set_callbacks(easy, transfer);

@@ -113,7 +113,7 @@ static bool prepare(struct fetch *fetch)
     http_curl_trust_init(&fetch->trust, fetch->request->ca_file, fetch->request->no_proxy);
     fetch->easy = curl_easy_init();
     HTTP_CURL_SET(ok, fetch->easy, CURLOPT_HTTPHEADER, headers);
-    ok &= http_curl_set_limits(fetch->easy);
+    ok &= http_curl_restrict(fetch->easy);
     ok &= http_curl_set_tls(fetch->easy, &fetch->trust);
     ok &= set_request(fetch);
     ok &= set_callbacks(fetch);
@@ -121,7 +121,7 @@ static bool prepare(struct fetch *fetch)
 }
 
 /* Numbers, which are set without any memory. An old libcurl gets them once it has an address. */
-static void limit_time(const struct fetch *fetch)
+static void set_timeouts(const struct fetch *fetch)
 {
     if (!http_curl_awaits_name(fetch->easy)) {
         (void)curl_easy_setopt(fetch->easy, CURLOPT_CONNECTTIMEOUT_MS,
@@ -144,9 +144,9 @@ static CURLcode perform(struct fetch *fetch)
     int count = 1;
 
     if (curl_multi_add_handle(multi, fetch->easy) == CURLM_OK) {
-        limit_time(fetch);
+        set_timeouts(fetch);
         while (curl_multi_perform(multi, &count) == CURLM_OK && count > 0 && !is_cancelled(fetch)) {
-            limit_time(fetch);
+            set_timeouts(fetch);
             (void)curl_multi_poll(multi, NULL, 0, CANCELLED_MS_MAX, NULL);
         }
         message = curl_multi_info_read(multi, &count);

@@ -1,6 +1,6 @@
 /* memory.c - locks in the memory of this process.
  *
- * A sorted array of records. Only the memory limits it, since this process itself fills it. */
+ * A sorted array of records. Only the memory bounds it, since this process itself fills it. */
 #include "store/open.h"
 
 #include <assert.h>

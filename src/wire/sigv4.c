@@ -19,8 +19,8 @@ enum {
     DAY_SIZE = 8,         /* "20150830" */
     HASH_BLOCK_SIZE = 64, /* of SHA-256 */
     KEY_PARTS = 3,        /* region, service, secret: with the day, what a key is derived of */
-    /* Limits for a canonical request and the parts of a key: session tokens have no documented
-     * limit and are at most a few KiB. */
+    /* Maximums for a canonical request and the parts of a key: session tokens have no documented
+     * maximum and are at most a few KiB. */
     TEXT_SIZE_MAX = 64 * 1024,
 };
 

@@ -81,7 +81,7 @@ class Canvas
         }
     }
 
-    /* A bar in the colour of its process, with its token where there is room. */
+    /* A bar in the colour of its process, with its token where there is space. */
     held(bar, top)
     {
         this.bar(bar, top, BAR, `rx="3" fill="${this.colour(bar.who)}"`);

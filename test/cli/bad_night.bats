@@ -223,14 +223,14 @@ time_of() {
         ! cat /dev/zero >disk/rest 2>/dev/null
         "$1" run --file disk/locks --lease 1s --metrics-file disk/job.prom second -- sleep 2
         ! "$1" run --no-wait --file disk/others third -- true
-        "$1" run --file disk/others third -- echo "there is room" 2>waits &
+        "$1" run --file disk/others third -- echo "there is space" 2>waits &
         until grep -q "still trying" waits; do sleep 0.1; done
         sleep 2
         rm disk/rest
         wait $!
         [ "$(wc -l <waits)" -eq 1 ]' bash "$DDBLOCK"
     [[ $output == *"disk/job.prom cannot be written: No space left on device"* ]]
-    [[ $output == *"disk/others"*"the disk is full"*"there is room"* ]]
+    [[ $output == *"disk/others"*"the disk is full"*"there is space"* ]]
 }
 
 @test "ddblock is upgraded under a running job" {

@@ -103,7 +103,7 @@ has_places() {
     [[ ${lines[0]} == *"for at least "*" ms" ]]
 }
 
-@test "a wait behind the front ends at its time limit, and names the holder" {
+@test "a wait behind the front ends at its timeout, and names the holder" {
     start_holder --owner alice
     start_waiters 8
     run -75 ddblock run --wait 1s "$LOCK" -- true

@@ -40,7 +40,7 @@ static ddblock_client *open_client(ddblock_store *store)
     return client;
 }
 
-/* Acquires in memory, and hands over. */
+/* Acquires in memory, and exports. */
 static void make_text(struct fixture *f)
 {
     ddblock_store *store = NULL;
@@ -177,8 +177,8 @@ static ddblock_status call_list_open(struct fixture *f, ddblock_error *error)
     return status;
 }
 
-/* The lock stays held until it is handed over, and can be adopted until it is. */
-static ddblock_status call_hand_over(struct fixture *f, ddblock_error *error)
+/* The lock stays held until it is exported, and can be adopted until it is. */
+static ddblock_status call_export(struct fixture *f, ddblock_error *error)
 {
     ddblock_status status = ddblock_lock_export(f->lock, f->text, sizeof(f->text), error);
 
@@ -207,7 +207,7 @@ CALL_TEST(acquire_start)
 CALL_TEST(acquire_exclusive)
 CALL_TEST(fence)
 CALL_TEST(list_open)
-CALL_TEST(hand_over)
+CALL_TEST(export)
 
 typedef ddblock_status (*first_call)(struct fixture *f, ddblock_store *store,
                                      ddblock_client *client, ddblock_lock **ret_lock);
@@ -266,7 +266,7 @@ static bool fail_first(struct fixture *f, first_call call, size_t k, size_t *fai
     return reached;
 }
 
-/* It needs room among the timers, too. */
+/* It needs space among the timers, too. */
 TEST_WITH(the_first_task_of_a_store, set_up, tear_down)
 {
     static const first_call calls[] = {first_show, first_acquire, first_adopt};

@@ -131,7 +131,7 @@ TEST_WITH(who_waits_is_served_in_order, in_memory, tear_down)
     for (int i = 0; i < WAITERS; i++) {
         waiters[i] = start_lock(f->client, &f->id, DDBLOCK_FOREVER);
     }
-    assert_int_equal(ddblock_release(waiters[7], NULL), DDBLOCK_OK); /* one leaves the line */
+    assert_int_equal(ddblock_release(waiters[7], NULL), DDBLOCK_OK); /* one leaves the wait list */
     for (int i = 0; i < WAITERS; i++) {
         if (i == 7) {
             continue;

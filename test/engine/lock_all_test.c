@@ -88,7 +88,7 @@ static void *take_turns(void *argument)
 }
 
 /* Each names the locks in another order. In any order but a common one this ends in a circle of
- * callers within a few rounds, and the test with its time limit. */
+ * callers within a few rounds, and the test with its timeout. */
 TEST_WITH_EACH(no_circle, in_memory, in_a_file, tear_down)
 {
     static const char *const names[3] = {"x", "y", "z"};

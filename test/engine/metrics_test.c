@@ -144,7 +144,7 @@ TEST_WITH(acquisitions_that_end_without_the_lock, set_up, still_tear_down)
                                   "requests_refused 1, write_units 1");
     assert_int_equal(release(f, lock), DDBLOCK_OK);
 
-    lock = start_with(f, f->client, (struct machine_patience){.by_time = true}); /* in line */
+    lock = start_with(f, f->client, (struct machine_patience){.by_time = true}); /* waits */
     carry_out_all(f);
     assert_string_equal(moved(f), "acquisitions 1, not_acquired 1");
     assert_int_equal(release(f, lock), DDBLOCK_OK);

@@ -252,9 +252,9 @@ TEST_WITH(what_was_posted_can_be_forgotten, set_up, tear_down)
 }
 
 /* Closes all that there is, as docs/embedding.md does it, with a store that never answers. */
-TEST_WITH(a_time_limit_for_releases_holds_until_the_store_is_closed, set_up, tear_down)
+TEST_WITH(a_timeout_for_releases_holds_until_the_store_is_closed, set_up, tear_down)
 {
-    enum { LOCKS = 3, LIMIT_MS = 100, BOUND_MS = 4000 };
+    enum { LOCKS = 3, TIMEOUT_MS = 100, BOUND_MS = 4000 };
     struct mute_store *mute = *state;
     ddblock_id id = ddblock_id_string("lock");
     struct instant start = clock_now();
@@ -267,7 +267,7 @@ TEST_WITH(a_time_limit_for_releases_holds_until_the_store_is_closed, set_up, tea
     for (int i = 0; i < LOCKS; i++) {
         assert_int_equal(ddblock_acquire_start(client, &id, NULL, &locks[i], NULL), DDBLOCK_OK);
     }
-    assert_int_equal(ddblock_client_release_all(client, LIMIT_MS, NULL), DDBLOCK_PENDING);
+    assert_int_equal(ddblock_client_release_all(client, TIMEOUT_MS, NULL), DDBLOCK_PENDING);
     for (int i = 0; i < LOCKS; i++) { /* those behind the first were answered: they never asked */
         assert_int_equal(ddblock_release_within(locks[i], 0, NULL),
                          i == 0 ? DDBLOCK_PENDING : DDBLOCK_OK);

@@ -80,7 +80,7 @@ static void await(struct still *f, struct caller *call, void *(*function)(void *
     assert_int_equal(pthread_join(thread, NULL), 0);
 }
 
-TEST_WITH(a_lock_at_risk_can_be_handed_over, set_up, still_tear_down)
+TEST_WITH(a_lock_at_risk_can_be_exported, set_up, still_tear_down)
 {
     struct still *f = *state;
     struct caller call = {.client = f->client, .lock = acquire(f)};
@@ -129,7 +129,7 @@ TEST_WITH(one_that_is_let_go_is_not, set_up, still_tear_down)
     assert_int_equal(release(f, call.lock), DDBLOCK_OK);
 }
 
-TEST_WITH(without_a_boot_no_lease_is_handed_over, set_up, still_tear_down)
+TEST_WITH(without_a_boot_no_lease_is_exported, set_up, still_tear_down)
 {
     struct still *f = *state;
     struct caller call = {.client = f->client, .lock = acquire(f)};

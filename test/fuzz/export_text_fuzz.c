@@ -1,4 +1,4 @@
-/* export_text_fuzz.c - any bytes as a lock that is handed over. An odd first byte: what follows is
+/* export_text_fuzz.c - any bytes as a lock that is exported. An odd first byte: what follows is
  * packed as such a text is, with its checksum, so that the fuzzer need not find that. */
 #include "fuzz.h"
 

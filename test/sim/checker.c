@@ -36,8 +36,8 @@ struct acquisition *checker_acquisition(struct checker *checker, uint32_t number
 static void begin(struct checker *checker, const struct history_event *event)
 {
     assert(event->acquisition == checker->count + 1);
-    checker->acquisitions = memory_room(checker->acquisitions, checker->count, &checker->capacity,
-                                        sizeof(struct acquisition));
+    checker->acquisitions = memory_reserve(checker->acquisitions, checker->count,
+                                           &checker->capacity, sizeof(struct acquisition));
     checker->acquisitions[checker->count++] = (struct acquisition){
         .actor = event->actor,
         .closed = event->closed,
@@ -179,8 +179,8 @@ static void send(struct checker *checker, const struct history_event *event)
                        "an answer showed that it has the lock, and it continues to ask");
     }
     if (event->guid != 0 && checker_sent(checker, event->guid) == NULL) {
-        checker->sent = memory_room(checker->sent, checker->sent_count, &checker->sent_capacity,
-                                    sizeof(struct sent));
+        checker->sent = memory_reserve(checker->sent, checker->sent_count, &checker->sent_capacity,
+                                       sizeof(struct sent));
         checker->sent[checker->sent_count++] = (struct sent){
             .guid = event->guid,
             .acquisition = event->acquisition,
@@ -237,7 +237,7 @@ static void adopt(struct checker *checker, const struct history_event *event)
     struct acquisition *acquisition = checker_acquisition(checker, event->acquisition);
 
     if (!acquisition->exported) {
-        checker_broken(checker, event, 4, "a lock is adopted that was not handed over");
+        checker_broken(checker, event, 4, "a lock is adopted that was not exported");
     }
     if (acquisition->life !=
         checker->lives[event->actor]) { /* what the last one saw is forgotten */

@@ -47,8 +47,7 @@ void check_belief(struct checker *checker, const struct history_event *event)
                        "a client believes again in a lock that was lost or released");
     }
     if (own->exported) {
-        checker_broken(checker, event, 4,
-                       "a client still believes in a lock that it has handed over");
+        checker_broken(checker, event, 4, "a client still believes in a lock that it has exported");
     }
     check_guards(checker, event);
     own->until_ns = event->until_ns;

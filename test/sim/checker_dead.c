@@ -66,7 +66,8 @@ void check_dead(struct checker *checker, const struct history_event *event)
         }
         if (checker->calm && event->status == DDBLOCK_NOT_ACQUIRED &&
             checker_wants(acquisition, i) && was_free(checker, acquisition, i)) {
-            checker_broken(checker, event, 5, "told not acquired, and there was room all the time");
+            checker_broken(checker, event, 5,
+                           "told not acquired, and there was space all the time");
         }
     }
     /* A cancelled one may have ignored its last answer, and one whose run is done observes

@@ -43,7 +43,7 @@
     X(ENSURED, "heartbeats requested by the program")                                              \
     X(DATA_CHANGED, "data changed by the program")                                                 \
     X(FORGOTTEN, "unused locks deleted by the table")                                              \
-    X(HANDED_OVER, "locks handed over")                                                            \
+    X(EXPORTED, "locks exported")                                                                  \
     X(ADOPTED, "… and adopted")                                                                    \
     X(ADOPTED_ANEW, "… by the next life of the process")                                           \
     X(ADOPTED_TOO_LATE, "… too late")                                                              \

@@ -33,7 +33,7 @@
     X(TRUST, "trust", 150, "some clients have trust_local_time")                                   \
     X(NPM, "npm", 350, "processes of the npm package contend too")                                 \
     X(STALL, "stall", 300, "a program gives no sign of life, or a late one")                       \
-    X(FORGOTTEN, "forgotten", 300, "a lock that is handed over is not adopted")
+    X(FORGOTTEN, "forgotten", 300, "a lock that is exported is not adopted")
 
 enum fault {
 #define FAULT_ENUM(name, text, rate, what) FAULT_##name,

@@ -78,7 +78,7 @@ static void count_notice(struct sim_lock *lock, const struct effects *effects)
         counts[COUNTER_LOST_GONE] += lock->lock.machine.loss == LOSS_GONE;
         break;
     case NOTICE_EXPORTED:
-        counts[COUNTER_HANDED_OVER]++;
+        counts[COUNTER_EXPORTED]++;
         break;
     case NOTICE_RELEASED:
         counts[effects->status == DDBLOCK_OK         ? COUNTER_RELEASED_OK

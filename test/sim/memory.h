@@ -15,7 +15,7 @@ static inline void *memory_got(void *memory)
 }
 
 /* Makes space for one more element than count in an array. */
-static inline void *memory_room(void *array, size_t count, size_t *capacity, size_t element_size)
+static inline void *memory_reserve(void *array, size_t count, size_t *capacity, size_t element_size)
 {
     if (count < *capacity) {
         return array;

@@ -21,8 +21,8 @@ static uint32_t put(struct network *network, const struct message *message)
     if (index != 0) {
         network->first_free = network->messages[index - 1].next_free;
     } else {
-        network->messages = memory_room(network->messages, network->count, &network->capacity,
-                                        sizeof(struct message));
+        network->messages = memory_reserve(network->messages, network->count, &network->capacity,
+                                           sizeof(struct message));
         index = (uint32_t)++network->count;
     }
     network->messages[index - 1] = *message;

@@ -61,7 +61,7 @@ static const char *notice_text(const struct history_event *event)
     case NOTICE_RELEASED:
         return "told RELEASED";
     case NOTICE_EXPORTED:
-        return "told HANDED OVER";
+        return "told EXPORTED";
     case NOTICE_NONE:
         break;
     }
@@ -144,7 +144,7 @@ static void print_what(FILE *file, const struct history_event *event)
         (void)fprintf(file, "says that it is alive");
         break;
     case HISTORY_ADOPT:
-        (void)fprintf(file, "goes on with what was handed over");
+        (void)fprintf(file, "goes on with what was exported");
         break;
     case HISTORY_SENT:
         (void)fprintf(file, "sends %s%s", write_name(event->write), item_text(event->item));

@@ -30,7 +30,7 @@ struct fake_host {
     unsigned random_asked;
 };
 
-/* There is no item, and room for this many simultaneous requests. */
+/* There is no item, and space for this many simultaneous requests. */
 void fake_store_init(struct fake_store *fake, size_t capacity);
 
 /* The reply to one of the requests that have none, counted from the oldest. */

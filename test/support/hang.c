@@ -24,7 +24,7 @@ __attribute__((weak)) void sanitizer_print_stack(void) __asm__("__sanitizer_prin
 
 static timer_t timer;
 static time_t program_end_s;
-static const char *_Atomic watched = "the program";
+static const char *_Atomic guarded = "the program";
 static atomic_bool reporting;
 static atomic_int printed; /* the thread that last printed its stack */
 
@@ -93,7 +93,7 @@ static void on_trap(int number)
 {
     (void)number;
     if (!atomic_exchange(&reporting, true)) {
-        hang_report(watched);
+        hang_report(guarded);
     }
     print_stack();
     for (;;) {
@@ -114,7 +114,7 @@ void hang_guard(const char *what, int seconds)
     time_t end_s = seconds > 0 ? now_s() + seconds : program_end_s;
     struct itimerspec when = {.it_value.tv_sec = end_s < program_end_s ? end_s : program_end_s};
 
-    watched = what;
+    guarded = what;
     (void)timer_settime(timer, TIMER_ABSTIME, &when, NULL);
 }
 
@@ -124,11 +124,11 @@ static void create_timer(void)
     struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGTRAP};
 
     if (timer_create(CLOCK_MONOTONIC, &event, &timer) == 0) {
-        hang_guard(watched, 0);
+        hang_guard(guarded, 0);
     }
 }
 
-__attribute__((constructor)) static void watch_program(void)
+__attribute__((constructor)) static void guard_program(void)
 {
     const char *seconds = getenv("DDBLOCK_TEST_HANG_S");
     void *frame;

@@ -1,6 +1,6 @@
 /* hang.h - a test that hangs prints the stacks of all its threads, and fails.
  *
- * Every test program, and each child that it forks, is watched from its start. The timeout is
+ * Every test program, and each child that it forks, is guarded from its start. The timeout is
  * $DDBLOCK_TEST_HANG_S seconds, or an hour. `kill -TRAP PID` has the same effect at once. */
 #ifndef TEST_SUPPORT_HANG_H
 #define TEST_SUPPORT_HANG_H

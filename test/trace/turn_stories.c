@@ -85,7 +85,7 @@ TEST(a_turn_for_a_lock_that_fails_closed)
                      "[2000] C  tick -> not acquired: NOT_ACQUIRED, end\n");
 }
 
-TEST(given_up_in_line)
+TEST(given_up_in_the_wait_list)
 {
     struct world w = held();
 

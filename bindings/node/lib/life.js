@@ -228,14 +228,14 @@ class Life
             }
             else if (!this.carrier.reportsExpiry)
             {
-                this.#watchLease();
+                this.#timeLease();
             }
         }
         return this.#lossController.signal;
     }
 
     /* Like the original, the program's own client reports nothing while a heartbeat hangs. */
-    #watchLease()
+    #timeLease()
     {
         const ms = this.carrier.remainingMs;
 
@@ -245,7 +245,7 @@ class Life
         }
         else if (this.state === "held" && Number.isFinite(ms))
         {
-            this.#leaseTimer = setTimeout(() => this.#watchLease(), Math.min(ms, TIMER_MS_MAX));
+            this.#leaseTimer = setTimeout(() => this.#timeLease(), Math.min(ms, TIMER_MS_MAX));
             this.#leaseTimer.unref?.(); /* fake timers may have none */
         }
     }

@@ -195,7 +195,7 @@ static bool read_options(napi_env env, napi_value object, char **ret_owner,
     return true;
 }
 
-/* Has the loop watch the client. */
+/* Makes Node's event loop poll the client's descriptor. */
 static bool join_loop(napi_env env, struct client *client)
 {
     int fd = ddblock_client_event_fd(client->handle);

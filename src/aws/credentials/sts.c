@@ -24,7 +24,7 @@
 #define CONTENT_TYPE "application/x-www-form-urlencoded; charset=utf-8"
 
 enum {
-    TOKEN_FILE_SIZE_MAX = 20000, /* the API's limit of WebIdentityToken */
+    TOKEN_FILE_SIZE_MAX = 20000, /* the API's maximum for WebIdentityToken */
     /* Every byte of a token may become three. */
     BODY_SIZE_MAX = 3 * TOKEN_FILE_SIZE_MAX + 8 * 1024,
     LINE_SIZE_MAX = CREDENTIALS_TOKEN_SIZE_MAX + 1024,

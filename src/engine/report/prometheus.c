@@ -149,12 +149,12 @@ static void add_histogram(struct text *text, const char *name, const ddblock_his
     uint64_t count = 0;
 
     for (size_t i = 0; i < DDBLOCK_HISTOGRAM_BUCKETS; i++) {
-        uint64_t limit_us = metrics_bucket_us(i);
+        uint64_t bound_us = metrics_bucket_us(i);
 
         count += histogram->buckets[i];
         add(text, "%s_bucket{le=\"", name);
-        if (limit_us > 0) {
-            add_seconds(text, limit_us);
+        if (bound_us > 0) {
+            add_seconds(text, bound_us);
         } else {
             add(text, "+Inf");
         }

@@ -7,10 +7,10 @@
 #include "store/file/row.h"
 
 /* The columns of FILE_READ_EXTRA. */
-enum { COLUMN_TOKEN, COLUMN_DATA, COLUMN_DONE, COLUMN_BEGUN, COLUMN_SLOT };
+enum { COLUMN_TOKEN, COLUMN_DATA, COLUMN_DONE, COLUMN_BEGUN, COLUMN_RUN_NUMBER };
 
 /* The parameters of FILE_WRITE_EXTRA behind those of the id. */
-enum { PARAMETER_TOKEN = 5, PARAMETER_DATA, PARAMETER_DONE, PARAMETER_BEGUN, PARAMETER_SLOT };
+enum { PARAMETER_TOKEN = 5, PARAMETER_DATA, PARAMETER_DONE, PARAMETER_BEGUN, PARAMETER_RUN_NUMBER };
 
 /* The id of the second row. */
 static struct lock_id extra_id(const struct lock_id *id)
@@ -48,7 +48,7 @@ static void decode(sqlite3_stmt *row, struct record *record, struct file_extra *
         record->runs = (struct once_marks){
             .begun_unix_ms = once_mark(sqlite3_column_int64(row, COLUMN_BEGUN)),
             .done_unix_ms = once_mark(sqlite3_column_int64(row, COLUMN_DONE)),
-            .done_slot = once_mark(sqlite3_column_int64(row, COLUMN_SLOT)),
+            .done_slot = once_mark(sqlite3_column_int64(row, COLUMN_RUN_NUMBER)),
         };
     }
 }
@@ -119,7 +119,7 @@ static int write_row(struct file_database *database, struct lock_id id, uint64_t
             sqlite3_bind_blob(statement, PARAMETER_DATA, data.data, (int)data.size, SQLITE_STATIC) |
             sqlite3_bind_int64(statement, PARAMETER_DONE, runs->done_unix_ms) |
             sqlite3_bind_int64(statement, PARAMETER_BEGUN, runs->begun_unix_ms) |
-            sqlite3_bind_int64(statement, PARAMETER_SLOT, runs->done_slot);
+            sqlite3_bind_int64(statement, PARAMETER_RUN_NUMBER, runs->done_slot);
     }
     if (rc != SQLITE_OK) {
         (void)sqlite3_clear_bindings(statement);

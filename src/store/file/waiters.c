@@ -1,4 +1,4 @@
-/* waiters.c - wakes the tasks that wait for a lock in a file, and limits their number.
+/* waiters.c - wakes the tasks that wait for a lock in a file, and caps their number.
  *
  * Each waiter has a thread that sleeps on a futex in PATH-life (futex(2)). A request for the
  * holder's kernel lock would also report its death, but only a signal can end such a request, and

@@ -1,4 +1,4 @@
-/* waiters.h - wakes the tasks that wait for a lock in a file, and limits their number.
+/* waiters.h - wakes the tasks that wait for a lock in a file, and caps their number.
  *
  * A lock has FRONT_PLACES places at the front, each a kernel lock on one byte of PATH-life. A
  * release wakes all waiters at the front. The others sleep until a place is free, because hundreds

@@ -89,7 +89,7 @@ TEST(equal_deadlines_come_in_the_order_they_were_set)
     heap_finish(&heap);
 }
 
-TEST(room_is_kept)
+TEST(space_is_kept)
 {
     struct heap_entry entry = {0};
     struct heap heap = {0};

@@ -89,8 +89,8 @@ TEST(programs_of_the_first_release_are_understood)
     }
 }
 
-/* The library writes these into the memory of such programs, which have this much room. */
-TEST(what_programs_make_room_for_does_not_grow)
+/* The library writes these into the memory of such programs, which have this much space. */
+TEST(what_programs_make_space_for_does_not_grow)
 {
     if (sizeof(void *) != 8) {
         skip();

@@ -107,7 +107,7 @@ TEST(a_condition_names_them_all)
     }
 }
 
-TEST(what_is_confirmed_late_leaves_the_doubts_and_room_for_one_more)
+TEST(what_is_confirmed_late_leaves_the_doubts_and_space_for_one_more)
 {
     struct guid_set set = set_of(GUIDS_MAX);
 

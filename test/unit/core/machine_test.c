@@ -26,7 +26,7 @@ TEST(out_of_the_way_is_who_has_lost_sweeps_or_ended)
 }
 
 /* On another boot the clock is another: ghosts may come for as long as they live, if any may. */
-TEST(a_grant_of_another_boot_waits_for_its_ghosts_anew)
+TEST(an_export_of_another_boot_waits_for_its_ghosts_anew)
 {
     struct exported_lock exported = {.kind = DDBLOCK_FAIL_CLOSED};
     struct instant now = {1000};

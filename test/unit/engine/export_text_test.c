@@ -1,4 +1,4 @@
-/* export_text_test.c - a lock that is handed over, as text. */
+/* export_text_test.c - a lock that is exported, as text. */
 #include <sched.h>
 #include <sys/wait.h>
 #include <unistd.h>

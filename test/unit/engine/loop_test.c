@@ -236,7 +236,7 @@ TEST_WITH(heartbeats_go_before_acquisitions, set_up, tear_down)
     assert_int_equal(f->store.sent[1].tag, (uint64_t)(uintptr_t)&waiting[2].task);
 }
 
-/* No reply, no room: after half of its time a request is not sent any more, and its task knows
+/* No reply, no space: after half of its time a request is not sent any more, and its task knows
  * that. */
 TEST_WITH(what_waits_too_long_fails_unsent, set_up, tear_down)
 {
@@ -371,7 +371,7 @@ TEST_WITH(the_next_in_line_begins_when_the_first_has_released, set_up, tear_down
     assert_int_equal(f->store.sent[0].ask.kind, REQUEST_ACQUIRE);
 }
 
-/* A first in line that is refused at once does not keep the others. */
+/* If the first in a wait list is refused at once, the others do not wait for it. */
 TEST_WITH(one_that_ends_at_once_lets_the_next_begin, set_up, tear_down)
 {
     struct fixture *f = *state;

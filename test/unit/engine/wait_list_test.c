@@ -141,7 +141,7 @@ TEST(wait_lists_are_those_of_the_model)
     }
 }
 
-TEST(without_memory_one_stands_in_no_line)
+TEST(without_memory_a_task_joins_no_wait_list)
 {
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         run_against_model(seed, 30);

@@ -66,7 +66,7 @@ static void fail_each(bool (*run)(void))
     }
 }
 
-/* A name that the room for the first strings does not hold, and one behind it. */
+/* A name that the space for the first strings does not hold, and one behind it. */
 static bool parse_ini(void)
 {
     char text[2000];
@@ -145,7 +145,7 @@ static bool ask(struct store *store, const struct store_request *request)
     return true;
 }
 
-/* More than the store in memory has room for to begin with; two to a page. */
+/* More than the store in memory has space for to begin with; two to a page. */
 enum { LOCKS = 17, PAGE_CAPACITY = 2 };
 
 /* Acquires locks, and lists them: each that was acquired, and no other. */

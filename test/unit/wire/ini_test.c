@@ -148,7 +148,7 @@ TEST(nul_and_size)
     ini_destroy(ini);
 }
 
-/* The shortest lines, each with a section's and a property's strings, fit the room for them. */
+/* The shortest lines, each with a section's and a property's strings, fit the space for them. */
 TEST(many_short_lines)
 {
     static char text[600000];

@@ -277,7 +277,7 @@ TEST_WITH(requests_to_sts, set_up, tear_down)
     }
 }
 
-TEST_WITH(no_room_is_a_failure, set_up, tear_down)
+TEST_WITH(no_space_is_a_failure, set_up, tear_down)
 {
     const struct sigv4_request request = {"h", "t", "20150830T123600Z", {NULL, 0}, NULL};
     struct buffer authorization;
