@@ -53,12 +53,8 @@ static void print_help(void)
     (void)fputs("\n" LOCATION_KEY_HELP "\n" JOB_JSON_HELP "\n"
                 "Exit status:\n"
                 "  0        the jobs were listed, even if there are none\n"
-                "  1        --overdue has found a job, or a named job has no recorded runs\n"
-                "  64       the command line is wrong\n"
-                "  69       the store is unreachable, or refused the request\n"
-                "  70       an internal or system error\n"
-                "  74       standard output cannot be written\n"
-                "  78       the configuration, the credentials or the table are wrong\n",
+                "  1        --overdue has found a job, or a named job has no recorded "
+                "runs\n" INSPECT_EXIT_HELP,
                 stdout);
 }
 

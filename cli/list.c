@@ -69,12 +69,7 @@ static void print_help(void)
     (void)fputs("\n" LOCK_JSON_HELP "\n" OPTIONS_SOURCES_HELP "\n"
                 "Exit status:\n"
                 "  0        the locks were listed, even if there are none\n"
-                "  1        --not-done-for has found a job\n"
-                "  64       the command line is wrong\n"
-                "  69       the store is unreachable, or refused the request\n"
-                "  70       an internal or system error\n"
-                "  74       standard output cannot be written\n"
-                "  78       the configuration, the credentials or the table are wrong\n",
+                "  1        --not-done-for has found a job\n" INSPECT_EXIT_HELP,
                 stdout);
 }
 

@@ -32,10 +32,7 @@ const struct option table_option_table[] = {
     {TABLE_IF_NOT_EXISTS, 0, "if-not-exists", NULL,
      "succeed if the table exists already and has the same\n"
      "keys (create only)"},
-    LOCATION_REGION_ENTRY,
-    LOCATION_PROFILE_ENTRY,
-    LOCATION_ENDPOINT_ENTRY,
-    LOCATION_CA_FILE_ENTRY,
+    LOCATION_AWS_ENTRIES,
     OPTION_HELP_ENTRY,
     OPTIONS_TABLE_END,
 };

@@ -56,13 +56,7 @@ static void print_help(void)
                 "nothing in the table.\n"
                 "\n" LOCATION_KEY_HELP OPTIONS_SOURCES_HELP "\n"
                 "Exit status:\n"
-                "  0        q was pressed\n"
-                "  64       the command line is wrong\n"
-                "  69       the store is unreachable, or refused the request\n"
-                "  70       an internal or system error\n"
-                "  74       standard output cannot be written\n"
-                "  78       the configuration, the credentials or the table are wrong\n"
-                "  128 + N  signal N ended it\n",
+                "  0        q was pressed\n" INSPECT_EXIT_HELP "  128 + N  signal N ended it\n",
                 stdout);
 }
 

@@ -1,10 +1,18 @@
-/* frame.h - the common steps of the commands that inspect locks and hold none: show, list, watch,
- * break, raise and doctor. */
+/* frame.h - the common steps of the commands that inspect locks and hold none, such as show
+ * and list. */
 #ifndef INSPECT_FRAME_H
 #define INSPECT_FRAME_H
 
 #include "inspect/listing.h"
 #include "options/location.h"
+
+/* For the help of list, jobs and watch: the exit statuses of their failures. */
+#define INSPECT_EXIT_HELP                                                                          \
+    "  64       the command line is wrong\n"                                                       \
+    "  69       the store is unreachable, or refused the request\n"                                \
+    "  70       an internal or system error\n"                                                     \
+    "  74       standard output cannot be written\n"                                               \
+    "  78       the configuration, the credentials or the table are wrong\n"
 
 struct inspect_command {
     const struct option *options;

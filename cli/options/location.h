@@ -22,22 +22,19 @@ enum {
     LOCATION_SORT,
 };
 
-/* Entries of a table of options; a macro each, since a table is one initializer. */
+/* Rows for the tables of options. They are macros, since a table is one initializer. */
 /* clang-format off */
-#define LOCATION_REGION_ENTRY \
+#define LOCATION_AWS_ENTRIES \
     {LOCATION_REGION, 0, "region", "REGION", \
      "the table's region; default: AWS_REGION, then\n" \
-     "AWS_DEFAULT_REGION, then the profile's"}
-#define LOCATION_ENDPOINT_ENTRY \
+     "AWS_DEFAULT_REGION, then the profile's"}, \
+    {LOCATION_PROFILE, 0, "profile", "NAME", \
+     "the AWS profile, for credentials and region;\n" \
+     "default: AWS_PROFILE"}, \
     {LOCATION_ENDPOINT, 0, "endpoint", "URL", \
      "DynamoDB's URL; default: AWS_ENDPOINT_URL_DYNAMODB,\n" \
      "then AWS_ENDPOINT_URL, then the profile's, then the\n" \
-     "region's own"}
-#define LOCATION_PROFILE_ENTRY \
-    {LOCATION_PROFILE, 0, "profile", "NAME", \
-     "the AWS profile, for credentials and region;\n" \
-     "default: AWS_PROFILE"}
-#define LOCATION_CA_FILE_ENTRY \
+     "region's own"}, \
     {LOCATION_CA_FILE, 0, "ca-file", "PATH", \
      "certificates to trust, as PEM; default:\n" \
      "AWS_CA_BUNDLE, then the profile's, then the system's"}
@@ -50,7 +47,7 @@ enum {
 #define LOCATION_WHERE_ENTRIES \
     {LOCATION_TABLE, 0, "table", "NAME", "the lock table in DynamoDB"}, \
     {LOCATION_FILE, 0, "file", "PATH", "a lock file on this machine, instead of --table"}, \
-    LOCATION_REGION_ENTRY, LOCATION_PROFILE_ENTRY, LOCATION_ENDPOINT_ENTRY, LOCATION_CA_FILE_ENTRY, \
+    LOCATION_AWS_ENTRIES, \
     LOCATION_PARTITION_KEY_ENTRY, LOCATION_SORT_KEY_ENTRY
 #define LOCATION_ENTRIES \
     LOCATION_WHERE_ENTRIES, \
