@@ -53,9 +53,9 @@ static void print_help(void)
     (void)fputs("\n" LOCATION_KEY_HELP "\n" JOB_JSON_HELP "\n"
                 "Exit status:\n"
                 "  0        the jobs were listed, even if there are none\n"
-                "  1        --overdue has found a job, or a named job has no recorded "
-                "runs\n" INSPECT_EXIT_HELP,
+                "  1        --overdue has found a job, or a named job has no recorded runs\n",
                 stdout);
+    (void)fputs(INSPECT_EXIT_HELP, stdout);
 }
 
 static ddblock_status take(void *user, int id, const char *value, ddblock_error *error)

@@ -69,8 +69,9 @@ static void print_help(void)
     (void)fputs("\n" LOCK_JSON_HELP "\n" OPTIONS_SOURCES_HELP "\n"
                 "Exit status:\n"
                 "  0        the locks were listed, even if there are none\n"
-                "  1        --not-done-for has found a job\n" INSPECT_EXIT_HELP,
+                "  1        --not-done-for has found a job\n",
                 stdout);
+    (void)fputs(INSPECT_EXIT_HELP, stdout);
 }
 
 static ddblock_status take(void *user, int id, const char *value, ddblock_error *error)

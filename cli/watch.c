@@ -56,8 +56,9 @@ static void print_help(void)
                 "nothing in the table.\n"
                 "\n" LOCATION_KEY_HELP OPTIONS_SOURCES_HELP "\n"
                 "Exit status:\n"
-                "  0        q was pressed\n" INSPECT_EXIT_HELP "  128 + N  signal N ended it\n",
+                "  0        q was pressed\n",
                 stdout);
+    (void)fputs(INSPECT_EXIT_HELP "  128 + N  signal N ended it\n", stdout);
 }
 
 struct watch {

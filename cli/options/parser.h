@@ -64,7 +64,7 @@ struct options {
 
     enum options_source source; /* of the option that was taken last */
     const struct option *last;  /* that option */
-    int line;                   /* where in the file it stands */
+    int line;                   /* its line in the configuration file */
 };
 
 /* argv[0] is the command's name. Reads the configuration file, too. Options may stand anywhere:

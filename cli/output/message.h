@@ -1,5 +1,5 @@
-/* message.h - lines on standard error, which the command shares: for people, or with --json-log
- * for programs. */
+/* message.h - the tool's messages on standard error: sentences or, with --json-log, JSON
+ * objects. */
 #ifndef CLI_MESSAGE_H
 #define CLI_MESSAGE_H
 

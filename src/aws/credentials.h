@@ -1,6 +1,6 @@
 /* credentials.h - AWS credentials, and the sources that they come from.
  *
- * Each source is a function with a file of its own in this directory. */
+ * Each source is a function with a file of its own in credentials/. */
 #ifndef AWS_CREDENTIALS_H
 #define AWS_CREDENTIALS_H
 
@@ -41,7 +41,7 @@ bool credentials_is_account(const char *text);
 
 /* Sets the account; NULL is fine.
  *
- * Returns DDBLOCK_NO_CREDENTIALS if it is none, or DDBLOCK_NO_MEMORY. */
+ * Returns DDBLOCK_NO_CREDENTIALS if it is not an account's id, or DDBLOCK_NO_MEMORY. */
 ddblock_status credentials_set_account(struct credentials *credentials, const char *account_id,
                                        ddblock_error *error);
 

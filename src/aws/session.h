@@ -66,7 +66,7 @@ struct aws_description {
     const char *credentials_from;       /* NULL: there are none */
     int64_t credentials_expire_unix_ms; /* -1: never */
     bool credentials_are_renewed;       /* before they expire */
-    int64_t skew_ms;                    /* AWS's clock less ours, as far as known */
+    int64_t skew_ms;                    /* AWS's clock minus ours, as far as known */
 };
 
 /* Valid until the session changes. */

@@ -1,4 +1,4 @@
-/* boot.h - which boot of which machine this is: what the clock of leases belongs to. */
+/* boot.h - identifies this machine's current boot, within which instants can be compared. */
 #ifndef BASE_BOOT_H
 #define BASE_BOOT_H
 
@@ -13,13 +13,13 @@ enum { BOOT_TEXT_SIZE = 80 };
  * boot is "unknown" if the system does not identify the clock. Returns target. */
 char *boot_text(char target[BOOT_TEXT_SIZE]);
 
-/* The same in few bytes; all zero: unknown. */
+/* A compact form of that text. It is all zeros if the boot is unknown. */
 enum { BOOT_ID_SIZE = 16 };
 struct boot_id {
     uint8_t bytes[BOOT_ID_SIZE];
 };
 
-/* False: the system does not say. */
+/* Returns false if the system does not identify the boot. */
 bool boot_id_read(struct boot_id *ret_id);
 
 #endif

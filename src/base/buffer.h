@@ -1,8 +1,8 @@
-/* buffer.h - bytes that grow, up to a maximum.
+/* buffer.h - a growable byte buffer with a maximum size.
  *
- * The first failure (no memory, over the maximum) sticks: append as often as you like
- * and ask buffer_ok() once at the end. Everything is wiped before it is freed or
- * moved, so a buffer may hold secrets. */
+ * The first failure (no memory, over the maximum) sticks: append as often as you like and ask
+ * buffer_ok() once at the end. Everything is wiped before it is freed or moved, so a buffer may
+ * hold secrets. */
 #ifndef BASE_BUFFER_H
 #define BASE_BUFFER_H
 
@@ -25,10 +25,10 @@ void buffer_finish(struct buffer *buffer);
 /* Empties and clears a failure, keeping the memory, which is wiped. */
 void buffer_clear(struct buffer *buffer);
 
-/* For buffer_append: what finds no space. */
+/* The slow path of buffer_append, for bytes that do not fit into the current capacity. */
 void buffer_append_slowly(struct buffer *buffer, struct bytes bytes);
 
-/* In the header, since a request is made of a hundred small pieces. */
+/* Inline, since a request is made of a hundred small pieces. */
 static inline void buffer_append(struct buffer *buffer, struct bytes bytes)
 {
     if (buffer->failed || bytes.size == 0 || bytes.size >= buffer->capacity - buffer->size ||

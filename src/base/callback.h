@@ -1,8 +1,9 @@
 /* callback.h - calls functions that the program gave us.
  *
- * A C++ exception that left one would unwind through the loop, with mutexes locked: no heartbeat
- * would be sent any more, and later calls would hang. Here it finds no way further, so that
- * std::terminate() ends the program, with the exception's message, where it was thrown. */
+ * A C++ exception that escaped from one would unwind through the loop, with mutexes locked: no
+ * heartbeat would be sent any more, and later calls would hang. These wrappers have no unwind
+ * tables, so std::terminate() ends the program where the exception was thrown, and prints its
+ * message. */
 #ifndef BASE_CALLBACK_H
 #define BASE_CALLBACK_H
 

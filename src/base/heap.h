@@ -1,7 +1,7 @@
-/* heap.h - a queue of deadlines; of equal ones the first to be set comes first.
+/* heap.h - a min-heap of deadlines. Equal ones come out in the order in which they were set.
  *
- * Space is reserved when an entry is added to the heap's count (heap_reserve), so that
- * setting and clearing deadlines later cannot fail. */
+ * Space is reserved when an entry is added to the heap's count (heap_reserve), so that setting and
+ * clearing deadlines later cannot fail. */
 #ifndef BASE_HEAP_H
 #define BASE_HEAP_H
 
@@ -10,7 +10,7 @@
 
 #include "base/time.h"
 
-/* Lies in the object that has the deadline. Zeroed, it is in no heap. */
+/* Embedded in the object that has the deadline. Zeroed, it is in no heap. */
 struct heap_entry {
     struct instant due;
     uint64_t order;

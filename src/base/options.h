@@ -9,11 +9,11 @@
 struct options_type {
     const char *init;  /* the function that initialises it */
     size_t size;       /* in this version */
-    size_t first_size; /* in the first one that had it: no program gives less */
+    size_t first_size; /* in the first version that had the struct; no program passes less */
 };
 
-/* last is the last field that the type had in its first version. It stays so: new fields come after
- * it, and are not named here. */
+/* last is the last field that the type had in its first version. Do not change it when you add a
+ * field. */
 #define OPTIONS_TYPE(type, last)                                                                   \
     {                                                                                              \
         .init = #type "_init", .size = sizeof(type),                                               \
@@ -23,8 +23,8 @@ struct options_type {
 extern const struct options_type OPTIONS_DYNAMODB, OPTIONS_FILE, OPTIONS_TABLE;
 extern const struct options_type OPTIONS_CLIENT, OPTIONS_ACQUIRE, OPTIONS_LIST;
 
-/* Copies what a program gives over the defaults in own. Fields that its header did not have yet
- * keep them; those that this version does not know are left out.
+/* Copies the program's options over the defaults in own. Fields that are newer than the program's
+ * header keep their defaults, and fields that are newer than this library are ignored.
  *
  * Returns DDBLOCK_INVALID if given is NULL or was not initialised. */
 ddblock_status options_read(const struct options_type *type, const void *given, void *own,

@@ -1,4 +1,5 @@
-/* thread.h - threads of the library, and program threads that do their work. */
+/* thread.h - starts the library's threads, and keeps the program's signals away from the library's
+ * work. */
 #ifndef BASE_THREAD_H
 #define BASE_THREAD_H
 
@@ -9,14 +10,15 @@
  * itself raises: if they were blocked, they would end the program without calling its handler. */
 void thread_hold_signals(sigset_t *ret_before);
 
-/* Lets them come again. */
+/* Restores the signal mask that thread_hold_signals saved. */
 void thread_let_signals(const sigset_t *before);
 
 /* Starts a thread with signals held back: they are for the program's threads.
  * Returns 0, or the error as pthread_create does. */
 int thread_start(pthread_t *ret_thread, void *(*run)(void *argument), void *argument);
 
-/* Readies a condition whose waits end by CLOCK_MONOTONIC, which nobody sets. */
+/* Initialises a condition variable whose timeouts use CLOCK_MONOTONIC, so that setting the wall
+ * clock does not affect them. */
 void thread_condition_init(pthread_cond_t *condition);
 
 #endif

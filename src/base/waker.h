@@ -1,7 +1,7 @@
 /* waker.h - sleeping until an instant, a wake-up from another thread, or input.
  *
- * The instant is on the clock of leases: after a suspend that it fell in, the sleep ends at
- * once, not when the rest of the time has passed. */
+ * The instant is on the clock of leases, which counts suspend. If it passes while the machine is
+ * suspended, the sleep ends as soon as the machine resumes. */
 #ifndef BASE_WAKER_H
 #define BASE_WAKER_H
 
@@ -20,21 +20,23 @@ bool waker_open(struct waker *waker);
 
 void waker_close(struct waker *waker);
 
-/* From any thread: the wait that is going on, or else the next one, ends. */
+/* Interrupts the current wait, or else the next one. Any thread may call it. */
 void waker_wake(struct waker *waker);
 
 /* Sets the timer, unless it rings earlier anyway. For threads that wait on the two descriptors
  * without waker_wait. */
 void waker_set(struct waker *waker, struct instant until);
 
-/* Forgets wake-ups that have come; call it after such a wait with which of the two was readable. */
+/* Consumes pending wake-ups after such a wait. event and timer say which descriptors were
+ * readable. */
 void waker_clear(struct waker *waker, bool event, bool timer);
 
-/* Sleeps until one of the two is readable, or less. Another thread may set the timer meanwhile,
- * if the two agree on who uses the waker. */
+/* Sleeps until one of the two descriptors is readable; may return early. Another thread may set the
+ * timer meanwhile, if the two agree on who uses the waker. */
 void waker_sleep(const struct waker *waker, bool *ret_event, bool *ret_timer);
 
-/* All three of them: sleeps until the instant. May return early. */
+/* Combines waker_set, waker_sleep and waker_clear: sleeps until the instant or a wake-up. May
+ * return early. */
 void waker_wait(struct waker *waker, struct instant until);
 
 #endif

@@ -57,7 +57,7 @@ struct machine_patience {
     bool unmarked;       /* a success is not marked as done */
 };
 
-/* A run of a job that writes no marks. */
+/* A job's run that does not mark its period as done (every_ms, again). */
 struct unmarked_run {
     int64_t due_unix_ms; /* 0: there is no such run */
     int64_t period_ms;   /* 0: none */
@@ -109,7 +109,7 @@ enum loss {
     LOSS_GONE,        /* there is no item any more */
 };
 
-/* Why heartbeats are held back. */
+/* Why heartbeats are withheld. */
 enum withheld {
     WITHHELD_NOT,
     WITHHELD_MAX_HOLD, /* the lock has been held for longer than max_hold */
@@ -186,18 +186,18 @@ struct machine {
 
 enum event_kind {
     EVENT_ACQUIRE,   /* the first event of a machine, or the second after WAIT_LIST */
-    EVENT_WAIT_LIST, /* the first: the acquisition begins, but must wait its turn */
+    EVENT_WAIT_LIST, /* the first event if the acquisition must wait in a wait list */
     EVENT_RENEW,     /* send a heartbeat now; nothing happens if none can be sent */
     EVENT_DATA, /* the program has changed its data; the next write stores them, and is sent now if
                    the lock is held */
-    EVENT_CANCEL,  /* give the acquisition up; nothing happens once it is over */
+    EVENT_CANCEL,  /* give the acquisition up; ignored once it is over */
     EVENT_SUCCEED, /* sent before RELEASE if the release must mark the work as done */
     EVENT_RELEASE, /* release, or give the acquisition up; sent at most once */
     EVENT_EXPORT,  /* end without a release, because another process continues; nothing happens if
                       the lock is not held, or is lost before it can be exported */
     EVENT_POLL,    /* a holder may have released or died; harmless at any time */
     EVENT_TICK,    /* the wake-up time has come; harmless at any time */
-    EVENT_REPLY,   /* of the request that is under way */
+    EVENT_REPLY,   /* the reply to the pending request has arrived */
 };
 
 struct event {
@@ -208,7 +208,7 @@ struct event {
     struct instant touched;        /* when the program last touched the lock, or any past instant */
     const struct guid *fresh;      /* an unused guid, which the step may consume */
     const struct outcome *outcome; /* REPLY */
-    bool quota_empty;              /* REPLY of a failure: the store's retry quota is used up */
+    bool quota_empty;              /* REPLY with a failure: the store's retry quota is used up */
 };
 
 enum notice {

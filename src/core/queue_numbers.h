@@ -1,5 +1,6 @@
-/* queue_numbers.h - the queue numbers in a lock's item. docs/protocol.md, "First come, first
- * served". */
+/* queue_numbers.h - the set of numbers in a lock's queue.
+ *
+ * docs/protocol.md, "First come, first served". */
 #ifndef CORE_QUEUE_NUMBERS_H
 #define CORE_QUEUE_NUMBERS_H
 

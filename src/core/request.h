@@ -45,13 +45,13 @@ struct request {
     struct guid mine[GUIDS_MAX];  /* which guids RENEW and RELEASE* accept */
     size_t mine_count;            /* 1 … GUIDS_MAX for those */
     struct foreign_guid observed; /* TAKE_OVER, BREAK* */
-    uint64_t observed_token;      /* TAKE_OVER, BREAK, RESET; RENEW: mine */
+    uint64_t observed_token;      /* TAKE_OVER, BREAK, RESET; RENEW: our token */
     int64_t lease_ms;             /* what ACQUIRE and TAKE_OVER write */
     int64_t wall_ms;              /* lockAcquiredTimeUnixMs: written by every fail-open write */
     struct once_run run; /* ACQUIRE and TAKE_OVER are refused if this run is done, and mark it as
                             begun; RELEASE marks it as succeeded. Zeroed: no run */
-    int64_t forget_ms;   /* not 0: ACQUIRE of an absent lock takes the first token from the
-                            clock; RELEASE lets the lock go after this time without use */
+    int64_t forget_ms;   /* not 0: ACQUIRE of an absent lock takes the first token from the clock;
+                            RELEASE lets the store delete the lock after this time without use */
     struct queue_numbers waiters; /* JOIN adds these; ACQUIRE, TAKE_OVER and LEAVE remove them */
     bool if_no_waiters;           /* ACQUIRE is refused if the item has any */
     struct instant send_by;       /* set by the loop: the request is not sent after this */
@@ -75,7 +75,7 @@ static inline bool request_is_write(enum request_kind kind)
 enum outcome_kind {
     OUTCOME_APPLIED,  /* the write was carried out */
     OUTCOME_FOUND,    /* the read was answered: record says what there is */
-    OUTCOME_REFUSED,  /* the condition did not hold: record is what stood there, or UNKNOWN */
+    OUTCOME_REFUSED,  /* the condition did not hold: record is the item, or UNKNOWN */
     OUTCOME_IN_DOUBT, /* no reply: it may have been carried out, or may be later */
     OUTCOME_FAILED,   /* known not to have been carried out, now or later */
 };

@@ -1,14 +1,14 @@
 /* turn.h - letting others go first.
  *
- * A client that releases a lock and immediately asks again is ahead of all clients that only
- * poll, and would have it forever. So a store that has had a lock for a while leaves it alone
- * for as long as a waiter needs to notice. docs/protocol.md, "Turns". */
+ * A client that releases a lock and immediately asks again is ahead of all clients that only poll,
+ * and would have it forever. So after a process has held a lock for a while, it does not acquire it
+ * again until a waiter has had time to notice the release. docs/protocol.md, "Turns". */
 #ifndef CORE_TURN_H
 #define CORE_TURN_H
 
 #include "core/machine.h"
 
-/* What a store knows about its own recent use of a lock. Starts zeroed. */
+/* What an engine remembers of its own recent use of a lock. Starts zeroed. */
 struct turn {
     uint64_t token;            /* of the last acquisition; 0: there was none */
     struct duration had;       /* how long we have held it since others last had a chance */
@@ -21,7 +21,8 @@ struct turn {
 /* Updates the turn after the machine has released a fail-open lock. */
 void turn_end(struct turn *turn, const struct machine *machine, struct instant now);
 
-/* True if turn_end can have produced this, for example in another process. */
+/* Validates a turn that was imported from another process: true if turn_end could have produced
+ * it. */
 bool turn_is_sound(const struct turn *turn, struct instant now);
 
 #endif

@@ -1,7 +1,7 @@
-/* http.h - POST requests to one origin, or few, many at a time.
+/* http.h - sends many concurrent POST requests, to one server or a few.
  *
- * An interface, so that tests can put their own behind it; http_curl.h has the real one.
- * A request is sent once: whatever may have reached the server is never repeated in here. */
+ * This is an interface, so that tests can substitute a fake; http_curl.h has the real client. A
+ * request that may have reached the server is never sent again by this layer. */
 #ifndef NET_HTTP_H
 #define NET_HTTP_H
 
@@ -39,7 +39,8 @@ struct http_reply {
     int64_t crc32;          /* x-amz-crc32; -1: none */
     const char *error_type; /* X-Amzn-Errortype; NULL or "": none. Valid as long as body */
     ddblock_status failure; /* NOT_SENT, IN_DOUBT: UNAVAILABLE, NO_MEMORY */
-    const char *message;    /* NOT_SENT, IN_DOUBT: a sentence that names the host; valid as body */
+    const char
+        *message; /* NOT_SENT, IN_DOUBT: a sentence that names the host; valid as long as body */
 };
 
 struct http_client;

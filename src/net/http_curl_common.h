@@ -9,16 +9,16 @@
 #include "base/buffer.h"
 #include "net/ca_bundle.h"
 
-/* Sets an option. ok becomes false where that fails, or easy is NULL, and is looked at once after
- * the last one. */
+/* Sets an option, and clears ok if that fails or easy is NULL. The caller checks ok once, after the
+ * last option. */
 #define HTTP_CURL_SET(ok, easy, option, value)                                                     \
     ((ok) &= curl_easy_setopt((easy), (option), (value)) == CURLE_OK)
 
 /* Readies libcurl, once in a process. Where that fails, curl_easy_init() tries it again. */
 void http_curl_init(void);
 
-/* The file of CA certificates that is used: this one, or if it is NULL libcurl's default, or if it
- * has none (scripts/portable) that of the system. */
+/* Returns the file of CA certificates to use: ca_file if it is not NULL, otherwise libcurl's
+ * default. If libcurl has none, as in scripts/portable, it returns the system's. */
 const char *http_curl_ca_file(const char *ca_file);
 
 /* Whether the environment names a proxy whose URL begins with this prefix. */
@@ -37,7 +37,7 @@ void http_curl_trust_init(struct http_curl_trust *trust, const char *ca_file, bo
 /* TLS: the versions, and the trusted certificates. False if there is no memory, as below. */
 bool http_curl_set_tls(CURL *easy, struct http_curl_trust *trust);
 
-/* CURLOPT_OPENSOCKETFUNCTION, as http_curl_restrict() sets it: closed on exec. */
+/* The CURLOPT_OPENSOCKETFUNCTION that http_curl_restrict() sets. Its sockets are closed on exec. */
 curl_socket_t http_curl_open_socket(void *user, curlsocktype purpose,
                                     struct curl_sockaddr *address);
 
@@ -48,8 +48,8 @@ CURLM *http_curl_multi_init(void);
 /* The protocols, redirects and proxies that libcurl may use. */
 bool http_curl_restrict(CURL *easy);
 
-/* What to say of a request that was not sent while this is false: libcurl only knows that there is
- * no address or no connection. */
+/* The message for a request that was not sent while http_curl_has_descriptors() is false. libcurl
+ * itself would only report that there is no address or no connection. */
 #define HTTP_CURL_NO_DESCRIPTORS "too many open files: no descriptors are left for a connection"
 
 /* Whether the process can open as many descriptors as a connection needs. */
@@ -59,7 +59,7 @@ bool http_curl_has_descriptors(void);
  * program's, and the next to use OpenSSL there. */
 void http_curl_clear_errors(void);
 
-/* Requests to DynamoDB have six lines, and two are those of every request. */
+/* A request to DynamoDB has six header lines of its own, plus the two that every request has. */
 enum { HTTP_CURL_HEADERS_MAX = 8 };
 
 /* Header lines, which libcurl reads where they are. A zeroed one has none. */

@@ -55,8 +55,8 @@ bool http_curl_awaits_name(CURL *easy)
     return resolved_after_us == 0;
 }
 
-/* The caller gives up in its own time. Then it tries another of the server's addresses, by chance.
- */
+/* With an old libcurl, the caller enforces the timeout. The server's addresses are shuffled, so
+ * that the next attempt may reach another one. */
 bool http_curl_set_connect_timeout(CURL *easy, long timeout_ms)
 {
     if (http_curl_is_since(0x075700)) {

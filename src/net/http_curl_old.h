@@ -1,8 +1,8 @@
 /* http_curl_old.h - what libcurl lacks before 7.87: Ubuntu 22.04 has 7.81, Red Hat 9 has 7.76.
  *
  * The library runs with the libcurl that is installed, which may be older or newer than the headers
- * that it was built with. So the version is looked at when it runs, and only missing names are
- * defined here. What came when: https://curl.se/libcurl/c/symbols-in-versions.html */
+ * that it was built with. So the version is checked at run time, and only missing names are defined
+ * here. What came when: https://curl.se/libcurl/c/symbols-in-versions.html */
 #ifndef NET_HTTP_CURL_OLD_H
 #define NET_HTTP_CURL_OLD_H
 
@@ -48,8 +48,8 @@ bool http_curl_may_have_sent(CURL *easy);
  * have begun, is in that state. */
 bool http_curl_awaits_name(CURL *easy);
 
-/* Sets CURLOPT_CONNECTTIMEOUT_MS; for an old libcurl, what does best without it. False if that
- * fails. */
+/* Sets CURLOPT_CONNECTTIMEOUT_MS; an old libcurl gets the closest substitute. Returns false on
+ * failure. */
 bool http_curl_set_connect_timeout(CURL *easy, long timeout_ms);
 
 /* Before 7.87 TLS writes to a broken connection without MSG_NOSIGNAL, and CURLOPT_NOSIGNAL has

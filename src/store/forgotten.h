@@ -28,8 +28,8 @@ void forgotten_add(struct forgotten *forgotten, uint64_t token);
  * that nobody has acquired since, which therefore has no owner. */
 bool forgotten_may_be(const struct record *record);
 
-/* Before an acquisition by a client that forgets: lets such a lock count on from the highest token
- * that was forgotten. */
+/* Call it before an acquisition by a client with forget_ms. It makes such a lock's tokens continue
+ * above the highest token of any removed lock. */
 void forgotten_restore(const struct forgotten *forgotten, struct record *record);
 
 #endif

@@ -6,13 +6,13 @@
 
 #include "core/request.h"
 
-/* With it, an item with the default owner and a key of up to 200 bytes stays below 1 KiB, which is
- * what a write unit of DynamoDB pays for. */
+/* With this much data, an item with the default owner and a key of up to 200 bytes stays below 1
+ * KiB, which is what a write unit of DynamoDB pays for. */
 enum { DATA_SIZE_MAX = DDBLOCK_DATA_SIZE };
 
 struct item_data {
     uint64_t token; /* the fencing token of the holder that it belongs to; 0: there is none */
-    uint16_t size;  /* 0: the same */
+    uint16_t size;  /* 0: there are no data */
     uint8_t bytes[DATA_SIZE_MAX];
 };
 
@@ -21,9 +21,9 @@ struct item_data {
 const struct item_data *item_data_of_holder(const struct item_data *data,
                                             const struct record *record);
 
-/* For stores that keep records themselves: what a write that was carried out makes of the data.
- * record is the item after it; given is what the write carries, if ask->data says so. Returns true
- * if the data have changed. */
+/* For stores that keep records themselves: applies a successful write to the data. record is the
+ * item after it; given is what the write carries, if ask->data says so. Returns true if the data
+ * have changed. */
 bool item_data_write(struct item_data *data, const struct request *ask,
                      const struct item_data *given, const struct record *record);
 

@@ -9,8 +9,8 @@
 #include "store/job_log.h"
 #include "store/lock_id.h"
 
-/* An entry takes up to 3 KiB for its id and under one for its record. So a full page takes at most
- * about 4 MiB, and one with short names. */
+/* An entry takes up to 3 KiB for its id and under 1 KiB for its record. So a full page takes at
+ * most about 4 MiB, or 1 MiB if the names are short. */
 enum { PAGE_CAPACITY_MAX = 1000 };
 
 struct page_entry {
@@ -22,25 +22,26 @@ struct page_entry {
 
 struct page {
     /* The request. The keys belong to the caller. */
-    struct lock_key partition; /* of this partition alone; NONE: of all */
-    struct lock_key prefix;    /* S or B; only if the sort key, or without a partition the
-                                  partition key, begins with it; NONE: all */
+    struct lock_key partition; /* list only this partition; NONE: all of them */
+    struct lock_key prefix; /* S or B: the sort key must begin with it or, if no partition is given,
+                               the partition key; NONE: no condition */
     bool may_be_stale;
     bool basic;            /* set by the store: leave out the attributes that no lock depends on */
     size_t capacity;       /* at most this many, 1 … PAGE_CAPACITY_MAX */
     struct lock_id *after; /* where the page before ended; NULL: there was none */
 
-    /* The result. Empty does not mean that nothing follows. */
+    /* The result. An empty page may still be followed by others. */
     struct page_entry *entries; /* memory for capacity of them */
     size_t count;
     bool is_last;
 };
 
-/* An empty page. False, and nothing to finish, if there is no memory. */
+/* Initialises an empty page. Returns false if there is no memory; page_finish is not needed
+ * then. */
 bool page_init(struct page *page, size_t capacity);
 void page_finish(struct page *page);
 
-/* Forgets what was found, not where it ended. */
+/* Removes the entries, but keeps the position in the list. */
 void page_clear(struct page *page);
 
 /* Adds a lock to a page that is not full. data may be NULL, and is kept only if it belongs to the

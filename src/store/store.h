@@ -1,4 +1,4 @@
-/* store.h - the contract of a store: where locks are.
+/* store.h - the interface of a store, which keeps the items of locks.
  *
  * A store takes requests and gives replies. It keeps no protocol state, and never sends a write
  * twice by itself: a request whose reply is missing is IN_DOUBT, and the protocol decides.
@@ -24,12 +24,13 @@ struct store_request {
     const struct lock_id *name;   /* id of slot 1; needed with ask->waiter_limit */
     const char *owner;            /* what ACQUIRE*, TAKE_OVER write */
     const struct item_data *data; /* what requests with ask->data write */
-    const struct job_log *job; /* of a job's run, else NULL. ACQUIRE adds its entry to the item's;
-                                  TAKE_OVER and RELEASE replace those, unless it is empty */
-    struct page *page;         /* of a LIST; the store's until the reply */
+    /* NULL unless this is a job's run. ACQUIRE adds its entry to the item's outcomes. TAKE_OVER and
+     * RELEASE replace those with it, unless it is empty. */
+    const struct job_log *job;
+    struct page *page; /* LIST: the store fills it, and owns it until the reply */
     const struct request *ask;
-    int64_t skew_ms; /* DynamoDB's clock less ours, for that store alone */
-    bool basic;      /* for the same store: leave out the attributes that no lock depends on */
+    int64_t skew_ms; /* DynamoDB only: its clock minus ours */
+    bool basic;      /* DynamoDB only: leave out the attributes that no lock depends on */
 };
 
 enum { STORE_MESSAGE_SIZE = sizeof(((ddblock_error *)NULL)->message) };
@@ -39,7 +40,7 @@ struct store_reply {
     struct outcome outcome;
     /* IN_DOUBT, FAILED: the sentence for a person; "" if there is none */
     char message[STORE_MESSAGE_SIZE];
-    struct item_data data; /* FOUND, REFUSED, JOIN: those of the present holder */
+    struct item_data data; /* FOUND, REFUSED, JOIN: the current holder's data */
     struct job_log job;    /* FOUND, REFUSED, APPLIED acquisitions: the item's outcomes. Needed
                               only for a job's run and for READ_LATEST */
 };
@@ -47,19 +48,18 @@ struct store_reply {
 struct store;
 
 struct store_operations {
-    /* Takes a request; there are never more than capacity without their reply. Each gets
-     * exactly one reply, at its give_up_at or little later at the latest. Cannot fail: what
-     * goes wrong is a reply. */
+    /* Accepts a request. At most store.capacity are pending at once. Each gets exactly one reply,
+     * no later than shortly after its give_up_at. Cannot fail: errors are reported in the reply. */
     void (*submit)(struct store *store, const struct store_request *request);
 
-    /* Waits until a reply is there, wake() is called, or the instant has come. May return early;
-     * requests make progress only in here. */
+    /* Waits until a reply is ready, wake() is called, or the instant has come. May return early.
+     * Requests make progress only during this call. */
     void (*wait)(struct store *store, struct instant until);
 
     /* The next reply, valid until the next call; NULL if there is none. */
     const struct store_reply *(*take_reply)(struct store *store);
 
-    /* Makes the wait that is going on, or else the next one, return. From any thread. */
+    /* Interrupts the current wait(), or else the next one. Any thread may call it. */
     void (*wake)(struct store *store);
 
     /* The following operations, except destroy, are optional and may be NULL. */
@@ -68,15 +68,15 @@ struct store_operations {
      * fails at once. */
     void (*recall)(struct store *store, uint64_t tag);
 
-    /* Calls store.changed when the lock's holder releases it or dies, if the store can notice
-     * that: maybe never, and maybe without reason. seen is the record of the reply that was just
-     * taken; NULL: there is none. After will_be_woken, the call comes when it is the task's turn.
-     */
+    /* Asks the store to call store.changed when the lock's holder releases it or dies. This is only
+     * a hint: the call may be missing or spurious. seen is the record of the reply that was just
+     * taken, or NULL. If that has will_be_woken set, the call comes when it is the task's turn. */
     void (*subscribe)(struct store *store, uint64_t tag, const struct lock_id *id,
                       const struct record *seen);
 
     /* The lock that was acquired with this tag has been exported: it stays held, but no longer by
-     * this process. False if the store cannot note that, and others take it for abandoned. */
+     * this process. Returns false if the store cannot record that; other processes will then
+     * consider the lock abandoned. */
     bool (*mark_exported)(struct store *store, uint64_t tag, const struct lock_id *id);
 
     /* Forgets the tag: no more requests with it follow, and none of their locks is held any
@@ -95,20 +95,21 @@ struct store_operations {
     ddblock_status (*fence)(const struct store *store, const struct lock_id *id, uint64_t token,
                             ddblock_fence **ret_fence, ddblock_error *error);
 
-    /* Frees the store. With forked, in a child of the process that opened it: only memory. The
-     * descriptors may have become others of the child's. */
+    /* Frees the store. forked is true in a child of the process that opened it. Then it frees only
+     * memory, because the child may have reused the descriptors' numbers. */
     void (*destroy)(struct store *store, bool forked);
 };
 
-/* The head of every store; a store's own struct begins with it. */
+/* The first member of each store's own struct. A no_ field is NULL if the store has that feature,
+ * and otherwise a sentence that says why not. */
 struct store {
     const struct store_operations *operations;
-    size_t capacity;             /* requests at once, at least 1 */
-    uint32_t tries;              /* how often an acquisition tries what fails; 0: as usual */
-    const char *no_forget;       /* why its locks cannot be forgotten, a sentence; NULL: they can */
-    const char *no_data;         /* why its locks can have no data, a sentence; NULL: they can */
-    const char *no_runs;         /* why they cannot remember runs, a sentence; NULL: they can */
-    const char *no_queue;        /* why they can have no queue, a sentence; NULL: they can */
+    size_t capacity;             /* the maximum of pending requests, at least 1 */
+    uint32_t tries;              /* how often a failing request is tried; 0: TRIES_DEFAULT */
+    const char *no_forget;       /* deleting unused locks */
+    const char *no_data;         /* the holder's data */
+    const char *no_runs;         /* the marks of a scheduled job's runs */
+    const char *no_queue;        /* the queue of a fair lock */
     void (*changed)(void *user); /* set before any subscribe(); called from any thread */
     void *changed_user;
 };

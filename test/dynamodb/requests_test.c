@@ -69,7 +69,7 @@ TEST_ON_BOTH_EMULATORS(fail_closed_costs_one_request_each_way)
 }
 
 /* A lease of ten seconds, released after one: the waiter notices, and does not sleep the lease
- * out as the npm client does. The bound leaves space for a slow machine. */
+ * out as the npm client does. The bound allows for a slow machine. */
 TEST_ON_BOTH_EMULATORS(a_waiter_notices_a_release)
 {
     const struct timespec second = {.tv_sec = 1};

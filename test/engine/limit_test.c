@@ -108,7 +108,7 @@ TEST_WITH_EACH(slots_are_locks, in_memory, in_a_file, tear_down)
     ddblock_client_close(other);
 }
 
-/* Of one client more wait than there is space for. Each release lets the next one in at once: no
+/* A client has more waiters than there are slots. Each release lets the next one in at once: no
  * look of a whole minute is waited for. */
 TEST_WITH_EACH(those_of_one_client_take_turns, in_memory, in_a_file, tear_down)
 {

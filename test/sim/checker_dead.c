@@ -67,7 +67,7 @@ void check_dead(struct checker *checker, const struct history_event *event)
         if (checker->calm && event->status == DDBLOCK_NOT_ACQUIRED &&
             checker_wants(acquisition, i) && was_free(checker, acquisition, i)) {
             checker_broken(checker, event, 5,
-                           "told not acquired, and there was space all the time");
+                           "told not acquired, and a slot was free all the time");
         }
     }
     /* A cancelled one may have ignored its last answer, and one whose run is done observes

@@ -70,7 +70,7 @@ static struct call *free_call(struct sim_store *store)
             return &store->calls[i];
         }
     }
-    assert(!"the loop sends no more than the store has space for");
+    assert(!"the loop sends no more than the store has capacity for");
     return NULL;
 }
 

@@ -33,8 +33,8 @@ void client_reference(struct ddblock_client *client);
 /* Drops a reference; the last one drops the engine's. */
 void client_release(struct ddblock_client *client);
 
-/* Keep the struct allocated, but not the engine alive. For a task, which may outlive all
- * handles. */
+/* A weak reference: it keeps this struct allocated, but does not keep the engine running. Tasks
+ * hold one, since they may outlive all handles. */
 void client_use(struct ddblock_client *client);
 void client_unuse(struct ddblock_client *client);
 

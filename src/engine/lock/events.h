@@ -4,7 +4,7 @@
 
 #include "engine/lock/client.h"
 
-/* Adds an event, or takes one back, for the client's queue. With the mutex held. */
+/* These add an event for the client to take, or withdraw one. With the mutex held. */
 void lock_event_add(struct ddblock_lock *lock, ddblock_event_kind kind);
 void lock_event_drop(struct ddblock_lock *lock, ddblock_event_kind kind);
 

@@ -5,12 +5,12 @@
 #include "engine/lock/client.h"
 #include "engine/loop/task.h"
 
-/* What a program asks for with a lock. */
+/* The checked options of an acquisition. */
 struct lock_terms {
     struct machine_patience patience;
     struct bytes data;
     enum job_cause job; /* 0: it is not a job's run */
-    int64_t period_ms;  /* the job's */
+    int64_t period_ms;  /* the period of that job */
     void *user;
     const ddblock_id *next; /* the locks that it will acquire after this one */
     size_t next_count;
@@ -29,6 +29,7 @@ void lock_release_start(struct ddblock_lock *lock);
 
 /* The next release marks the work as done. */
 void lock_succeed(struct ddblock_lock *lock);
+
 ddblock_status lock_ensure(struct ddblock_lock *lock, int64_t ms, ddblock_error *error);
 void lock_touch(struct ddblock_lock *lock);
 ddblock_status lock_guid(struct ddblock_lock *lock, unsigned char ret_guid[DDBLOCK_GUID_SIZE]);
@@ -42,6 +43,7 @@ int64_t lock_remaining_ms(const struct ddblock_lock *lock);
 ddblock_state lock_state(struct ddblock_lock *lock, ddblock_error *error);
 int lock_fd(struct ddblock_lock *lock);
 void lock_fd_clear(struct ddblock_lock *lock);
+
 /* transfer/export_adopt.c */
 ddblock_status lock_let_expire(struct ddblock_lock *lock, ddblock_error *error);
 ddblock_status lock_export(struct ddblock_lock *lock, char *ret_text, size_t size,

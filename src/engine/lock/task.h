@@ -11,7 +11,7 @@
 #include "engine/loop/task.h"
 #include "engine/transfer/prefetch.h"
 
-/* Another holder, and its data. */
+/* What was last read about another holder. */
 struct seen {
     struct record record;
     struct item_data data;
@@ -21,10 +21,10 @@ struct seen {
 /* Messages and records that few locks have at any time are allocated separately, so that a held
  * lock stays small. If such an allocation fails, the program gets less detail. */
 struct ddblock_lock {
-    struct task task;              /* first: the loop knows only this */
+    struct task task;              /* must be first: the loop sees only this member */
     struct engine *engine;         /* outlives every task of its loop */
-    struct ddblock_client *client; /* the loop keeps only this struct alive (client_use); the
-                                      client's store stays open while the program has the handle */
+    struct ddblock_client *client; /* stays allocated until the task ends (client_use). It stays
+                                      open only while the program has the handle */
     struct lock_id *id;            /* with a limit: the id of the current slot */
     struct slots *slots;           /* the ids of all slots; NULL if the limit is 1 */
     void *user;
@@ -63,17 +63,17 @@ struct ddblock_lock {
     struct seen *previous;       /* the holder from whom it was taken over, or NULL */
     struct item_data *next_data; /* data set since the last request, or NULL */
     struct instant take_over_at; /* when the holder's lease ends unless it renews, or never */
-    int32_t place;               /* in the queue, from 1; 0: it does not wait in one */
+    int32_t place;               /* its position in the queue, from 1; 0: it is not in one */
     uint32_t renewals;           /* counts the renewals that moved the deadline */
     uint32_t renewals_failed;
     uint32_t renewals_withheld;
     ddblock_status renewal_status; /* why the last failed renewal failed */
     int event_fd;                  /* -1: not requested yet */
 
-    unsigned events;     /* for the client, a bit for each kind */
+    unsigned events;     /* events that the client has not taken, a bit for each kind */
     bool muted;          /* events are held back: the program does not own the handle */
     uint8_t holder_slot; /* in which slot the holder is */
-    uint8_t slot;        /* which one was acquired; 0: none */
+    uint8_t slot;        /* the slot that was acquired; 0: none */
     bool troubled;       /* runner only: a failure was logged, but no recovery yet */
     bool ready;          /* it is in the client's list of locks with events */
     struct ddblock_lock *ready_previous;
@@ -113,8 +113,8 @@ ddblock_status lock_create(struct ddblock_client *client, const ddblock_id *id,
                            const struct machine_patience *patience, struct ddblock_lock **ret_lock,
                            ddblock_error *error);
 
-/* Adds the lock to its client, which it keeps alive, and starts it. waits: the caller then waits
- * for it. */
+/* Adds the lock to its client, which it keeps alive, and starts it. Set waits if the caller will
+ * then wait for it. */
 void lock_run(struct ddblock_lock *lock, bool waits);
 
 /* Marks the lock as no longer held and posts its release. The caller must then wait or wake the

@@ -16,7 +16,7 @@ struct call {
     bool told;
 };
 
-/* When a wait of timeout_ms from now ends. */
+/* Returns the instant at which a wait of timeout_ms from now ends. */
 struct instant call_end(int64_t timeout_ms);
 
 /* Joins the list and waits until calls_wake() is called for it. Returns false if the end comes

@@ -32,8 +32,8 @@ enum runner {
     RUNNER_CALL,   /* a thread of the program, inside a call that waits */
 };
 
-/* The object behind a ddblock_store handle. It is counted: a store handle is one reference, a
- * client another. */
+/* The object behind a ddblock_store handle. It is reference-counted: the handle and each client
+ * hold one reference. */
 struct engine {
     struct store *store;
     struct loop loop; /* only its runner uses it, except that others read its metrics */
@@ -54,7 +54,7 @@ struct engine {
     struct lock_cache cache;
 };
 
-/* Starts the thread. Takes the store over, also on failure. The caller has one reference.
+/* Starts the thread. Takes ownership of the store, even on failure. The caller has one reference.
  *
  * Returns DDBLOCK_OK, DDBLOCK_UNAVAILABLE or DDBLOCK_NO_MEMORY. */
 ddblock_status engine_open(struct store *store, ddblock_log_function log, void *log_user,
@@ -62,13 +62,13 @@ ddblock_status engine_open(struct store *store, ddblock_log_function log, void *
 
 void engine_reference(struct engine *engine);
 
-/* Gives a reference back. The last one stops the thread, after at most five seconds for requests
- * that are still awaited, and frees everything; never from the thread itself. In a forked child it
+/* Drops a reference. Dropping the last one waits up to five seconds for pending requests, stops the
+ * thread and frees everything, so the engine's own thread must not call this. In a forked child it
  * only frees memory. */
 void engine_release(struct engine *engine);
 
-/* Handles posts, replies and deadlines. Returns when something is due next. Only the runner
- * calls it. */
+/* Handles posts, replies and deadlines. Returns the time at which it must be called again. Only the
+ * runner calls it. */
 struct instant engine_turn(struct engine *engine);
 
 /* Posts something to a task. The caller then continues with call_wait() or calls engine_wake(),
@@ -84,8 +84,8 @@ void engine_unpost(struct engine *engine, struct task *task);
 /* True in a child of the process that opened the store. */
 bool engine_is_forked(const struct engine *engine);
 
-/* Closes a descriptor of a client or lock; -1: there is none. In a forked child it stays open:
- * the child may have closed it long ago, and opened something else under that number. */
+/* Closes a descriptor of a client or lock, unless it is -1. In a forked child it stays open: the
+ * child may have closed it long ago, and opened something else under that number. */
 void engine_close_fd(const struct engine *engine, int fd);
 
 /* Sets *error and returns DDBLOCK_FORKED. */

@@ -1,7 +1,7 @@
-/* loop.h - runs tasks on a store, in one thread: replies, deadlines, requests.
+/* loop.h - the event loop: it steps tasks, sends their requests and delivers replies and timers.
  *
- * The loop knows no other thread and no real clock: engine.h runs it in a separate thread, and a
- * simulator can run it in a simulated world. */
+ * The loop uses neither threads nor the real clock, so that the simulator can run it too. In the
+ * library, engine.h gives it a thread. */
 #ifndef ENGINE_LOOP_LOOP_H
 #define ENGINE_LOOP_LOOP_H
 
@@ -33,11 +33,11 @@ struct loop {
     struct task *tasks;
     size_t task_count;
     struct task_queue queues[QUEUES];
-    size_t overtaken;          /* how many renewals have gone before the next release */
+    size_t overtaken;          /* renewals sent in a row while a release was waiting */
     struct quota urgent_quota; /* for renewals and releases, so acquisitions cannot use it up */
     struct quota others_quota;
-    size_t under_way; /* requests that the store has */
-    struct guid fresh;
+    size_t under_way;  /* requests submitted to the store, and not answered yet */
+    struct guid fresh; /* an unused guid for the next write */
     bool fresh_ready;
     struct instant fresh_until; /* when the unused guid is too old and is replaced */
     uint64_t random_state;
@@ -47,15 +47,15 @@ struct loop {
 /* Returns false if the host provides no random bytes. */
 bool loop_init(struct loop *loop, struct store *store, const struct loop_host *host);
 
-/* Frees what the loop has. No task is left. */
+/* Frees the loop's memory. All tasks must have ended. */
 void loop_finish(struct loop *loop);
 
-/* Takes a task over and starts it, or lets it wait in its wait list; only while loop_is_ready.
- * False if there is no memory to run it: its ended() was called. */
+/* Takes ownership of a task and starts it, or appends it to its wait list. Requires loop_is_ready.
+ * If memory is short, it calls the task's ended() and returns false. */
 bool loop_start(struct loop *loop, struct task *task);
 
-/* Gives a task an event of the program; only while loop_is_ready. False if it has ended and
- * must not be touched any more. */
+/* Delivers an event from the program to a task. Requires loop_is_ready. Returns false if the task
+ * has ended; the caller must not use it afterwards. */
 bool loop_post(struct loop *loop, struct task *task, enum event_kind kind);
 
 /* Makes all waiters poll at once, because a holder may have released or died. */
@@ -64,7 +64,7 @@ void loop_poll_waiters(struct loop *loop);
 /* Makes all holders renew and all waiters poll at once, because the store has gone. */
 void loop_ask_all(struct loop *loop);
 
-/* False while there are no random bytes for the next write: then nothing steps. */
+/* False while the system gives no random bytes for the next guid. No task can be stepped then. */
 static inline bool loop_is_ready(const struct loop *loop)
 {
     return loop->fresh_ready;
@@ -80,8 +80,8 @@ static inline bool loop_is_idle(const struct loop *loop)
 /* Drops every task that is left: its ended() is called, whatever it was doing. */
 void loop_drop_tasks(struct loop *loop);
 
-/* Handles every reply that is there and every deadline that has come, and hands requests to
- * the store. Returns when something is due next. */
+/* Handles all replies and expired timers, and submits queued requests to the store. Returns the
+ * time at which it must be called again. */
 struct instant loop_turn(struct loop *loop);
 
 #endif

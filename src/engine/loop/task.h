@@ -1,7 +1,7 @@
 /* task.h - what the loop runs: a lock, an inspection or a prefetch.
  *
- * The first member of a larger struct. A task belongs to the loop from loop_start until its
- * ended() is called. */
+ * struct task is the first member of the struct for each kind. A task belongs to the loop from
+ * loop_start until its ended() is called. */
 #ifndef ENGINE_LOOP_TASK_H
 #define ENGINE_LOOP_TASK_H
 
@@ -28,7 +28,7 @@ struct task_operations {
     void (*publish)(struct task *task, const struct effects *effects,
                     const struct store_reply *reply);
 
-    /* For a task with a scope: another one is the first in its wait list. */
+    /* Tells a task with a scope that it must wait, and which task leads its wait list. */
     void (*wait_listed)(struct task *task, const struct task *first);
 
     /* For a task with a scope: whether the next in its wait list may begin. */
@@ -49,7 +49,7 @@ struct task {
     const struct task_operations *operations;
     const void *scope; /* tasks with the same scope and name share a wait list; NULL: none */
     const struct lock_id *name; /* the id that the program asked for */
-    const struct lock_id *id;   /* that of the current slot; changes only between requests */
+    const struct lock_id *id;   /* the current slot's id; changes only between requests */
     const char *owner;
     struct page *page;         /* only for a list, which has no id */
     struct item_data *data;    /* what requests with data write; unchanged until the reply */
@@ -70,7 +70,7 @@ struct task {
     struct task *behind;
 
     /* Guarded by the engine's mutex. */
-    unsigned posted; /* what the program wants of it, see engine.h */
+    unsigned posted; /* POST_ bits (engine.h) that the loop has not handled yet */
     bool abandoned;  /* its timeout has passed, so closing the store does not wait for it */
     struct task *next_posted;
 };

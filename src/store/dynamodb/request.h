@@ -10,7 +10,7 @@
 /* "UpdateItem" and the like. The page is that of a REQUEST_LIST. */
 const char *dynamodb_request_operation(enum request_kind kind, const struct page *page);
 
-/* The types of the keys that a request is about; 0 where it is about those of any type. */
+/* The types of the keys that a request is about; 0 if the request does not fix a key's type. */
 void dynamodb_request_key_types(const struct store_request *request, char *ret_partition,
                                 char *ret_sort);
 

@@ -26,8 +26,8 @@ struct file_extra {
 int file_extra_read(struct file_database *database, const struct lock_id *id, struct record *record,
                     struct file_extra *ret_extra);
 
-/* Makes the second row say this and what the record says of runs, or deletes it if there is nothing
- * to say. In a transaction. */
+/* Writes these values and the record's marks to the second row, or deletes that row if it would be
+ * empty. Call it in a transaction. */
 int file_extra_write(struct file_database *database, const struct lock_id *id,
                      const struct record *record, const struct file_extra *extra);
 

@@ -54,7 +54,7 @@ bool file_life_hold(struct file_life *life, uint64_t task, const struct lock_id 
  * that failed: then the holder counts as dead after file_life_end. */
 bool file_life_clear(struct file_life *life, uint64_t task, const struct lock_id *id);
 
-/* Unlocks the task's entry. If its lock still stands, then as that of a dead holder. */
+/* Unlocks the task's entry. If its lock was not released, others now see a dead holder. */
 void file_life_end(struct file_life *life, uint64_t task, const struct lock_id *id);
 
 /* The state of the record's holder. A task's own entry never blocks it. */

@@ -13,7 +13,8 @@ int file_row_bind_id(sqlite3_stmt *statement, const struct lock_id *id);
 int file_row_read(struct file_database *database, const struct lock_id *id,
                   struct record *ret_record);
 
-/* Makes the row say what the record says: one that is ABSENT deletes it. In a transaction. */
+/* Writes the record to the row, or deletes the row if the record is ABSENT. Call it in a
+ * transaction. */
 int file_row_write(struct file_database *database, const struct lock_id *id,
                    const struct record *record);
 

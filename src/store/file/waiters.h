@@ -30,13 +30,13 @@ enum {
 
 struct file_waiter {
     struct file_waiters *waiters;
-    uint64_t task; /* plus 1; 0: this waiter is unused */
+    uint64_t task; /* the task's tag plus 1; 0: this waiter is unused */
     pthread_t thread;
-    bool has_thread; /* that was not joined yet; it may outlast the wait for a moment */
+    bool has_thread; /* not joined yet; the thread may outlast the wait for a moment */
     off_t first_place;
-    const uint32_t *release_futex; /* on which the front sleeps */
-    const uint32_t *place_futex;   /* on which the others sleep */
-    unsigned bit;                  /* by which it can be woken with few others */
+    const uint32_t *release_futex; /* the waiters at the front sleep on it */
+    const uint32_t *place_futex;   /* the others sleep on it */
+    unsigned bit;                  /* its futex bit, which few other waiters share */
     bool paused; /* the task has had no request under way since it last subscribed */
     size_t holders_seen;
     /* Shared with the thread. */

@@ -236,7 +236,7 @@ TEST_WITH(heartbeats_go_before_acquisitions, set_up, tear_down)
     assert_int_equal(f->store.sent[1].tag, (uint64_t)(uintptr_t)&waiting[2].task);
 }
 
-/* No reply, no space: after half of its time a request is not sent any more, and its task knows
+/* The store stays full: after half of its time a request is not sent any more, and its task knows
  * that. */
 TEST_WITH(what_waits_too_long_fails_unsent, set_up, tear_down)
 {

@@ -66,7 +66,7 @@ static void fail_each(bool (*run)(void))
     }
 }
 
-/* A name that the space for the first strings does not hold, and one behind it. */
+/* A name that does not fit into the first allocation, and another after it. */
 static bool parse_ini(void)
 {
     char text[2000];
