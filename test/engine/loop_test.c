@@ -185,7 +185,7 @@ TEST(successes_fill_it_again)
     loop_finish(&w.loop);
 }
 
-/* There is always a heartbeat that goes first. A request has half of its time to wait for space. */
+/* There is always a heartbeat that goes first. A request has half of its time to be submitted. */
 TEST(heartbeats_keep_no_request_waiting_for_ever)
 {
     struct asking_task holder = {.task = {.operations = &task_asks}, .urgent = true, .left = 100};

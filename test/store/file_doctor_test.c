@@ -4,26 +4,11 @@
 #include <errno.h>
 #include <sqlite3.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
-#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "store/file/error.h"
+#include "support/fake_statfs.h"
 #include "support/temp_dir.h"
-
-/* The type that the file system reports; 0: the real one. */
-static uint32_t file_system;
-
-/* Stands in for the system's, which the doctor calls. */
-int statfs(const char *path, struct statfs *about)
-{
-    long rc = syscall(SYS_statfs, path, about);
-
-    if (file_system != 0) {
-        about->f_type = (__typeof__(about->f_type))file_system;
-    }
-    return (int)rc;
-}
 
 static char told[2000]; /* "good place: …\n" for each finding */
 

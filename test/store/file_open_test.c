@@ -7,28 +7,13 @@
 #include <sys/mount.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/un.h>
-#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "store/open.h"
 #include "support/child.h"
+#include "support/fake_statfs.h"
 #include "support/temp_dir.h"
-
-/* The type that the file system reports; 0: the real one. */
-static uint32_t file_system;
-
-/* Stands in for the system's: there may be no such file system on this machine. */
-int statfs(const char *path, struct statfs *about)
-{
-    long rc = syscall(SYS_statfs, path, about);
-
-    if (file_system != 0) {
-        about->f_type = (__typeof__(about->f_type))file_system;
-    }
-    return (int)rc;
-}
 
 static ddblock_status open_path(const char *path, ddblock_error *error)
 {

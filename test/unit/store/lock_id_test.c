@@ -2,21 +2,9 @@
 #include "support/testing.h"
 
 #include "store/lock_id.h"
+#include "support/store_contract.h"
 
 static const ddblock_key none = {0};
-
-/* Creates the id, or fails with the sentence. */
-static struct lock_id *create(ddblock_key partition, ddblock_key sort)
-{
-    ddblock_id id = {.partition = partition, .sort = sort};
-    struct lock_id *created = NULL;
-    ddblock_error error = {0};
-
-    if (lock_id_create(&id, &created, &error) != DDBLOCK_OK) {
-        fail_msg("%s", error.message);
-    }
-    return created;
-}
 
 static void expect_refused(ddblock_key partition, ddblock_key sort, const char *part)
 {
@@ -43,7 +31,7 @@ TEST(an_id_is_a_copy)
 {
     char name[] = "name";
     char number[] = "1.50";
-    struct lock_id *id = create(ddblock_key_string(name), ddblock_key_number(number));
+    struct lock_id *id = contract_id_from(ddblock_key_string(name), ddblock_key_number(number));
 
     memset(name, 'x', sizeof(name) - 1);
     memset(number, 'x', sizeof(number) - 1);
@@ -57,7 +45,7 @@ TEST(an_id_is_a_copy)
 
 TEST(a_table_without_a_sort_key)
 {
-    struct lock_id *id = create(ddblock_key_binary("\0\xFF", 2), none);
+    struct lock_id *id = contract_id_from(ddblock_key_binary("\0\xFF", 2), none);
 
     assert_true(bytes_equal(id->partition.value, bytes_from("\0\xFF", 2)));
     assert_int_equal(id->sort.type, DDBLOCK_KEY_NONE);
@@ -67,12 +55,12 @@ TEST(a_table_without_a_sort_key)
 
 TEST(an_empty_sort_key_is_a_key)
 {
-    struct lock_id *id = create(ddblock_key_string("a"), ddblock_key_string(""));
+    struct lock_id *id = contract_id_from(ddblock_key_string("a"), ddblock_key_string(""));
 
     assert_int_equal(id->sort.type, DDBLOCK_KEY_STRING);
     assert_int_equal(id->sort.value.size, 0);
     lock_id_destroy(id);
-    id = create(ddblock_key_string("a"), (ddblock_key){.type = DDBLOCK_KEY_BINARY});
+    id = contract_id_from(ddblock_key_string("a"), (ddblock_key){.type = DDBLOCK_KEY_BINARY});
     assert_int_equal(id->sort.type, DDBLOCK_KEY_BINARY);
     lock_id_destroy(id);
     expect_refused(ddblock_key_string("a"), ddblock_key_number(""), "the sort key \"\" is not a");
@@ -99,12 +87,13 @@ TEST(strings_are_utf8)
 {
     expect_refused(ddblock_key_string("a\xFF"), none, "the partition key is not valid UTF-8");
     expect_refused(ddblock_key_string("a"), ddblock_key_string("\xC0\xAF"), "the sort key is not");
-    lock_id_destroy(create(ddblock_key_string("\xF0\x9F\x94\x92"), none));
+    lock_id_destroy(contract_id_from(ddblock_key_string("\xF0\x9F\x94\x92"), none));
 }
 
 TEST(sizes_are_bounded)
 {
-    lock_id_destroy(create(long_key(DDBLOCK_KEY_STRING, 2048), long_key(DDBLOCK_KEY_BINARY, 1024)));
+    lock_id_destroy(
+        contract_id_from(long_key(DDBLOCK_KEY_STRING, 2048), long_key(DDBLOCK_KEY_BINARY, 1024)));
     expect_refused(long_key(DDBLOCK_KEY_STRING, 2049), none, "2049 bytes");
     expect_refused(long_key(DDBLOCK_KEY_BINARY, 2049), none, "at most 2048");
     expect_refused(ddblock_key_string("a"), long_key(DDBLOCK_KEY_STRING, 1025), "at most 1024");
