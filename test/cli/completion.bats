@@ -150,9 +150,10 @@ names_come_back() {
 @test "bash: the Tab key" {
     make_locks "a b"
     open_terminal 150 60 # room for all options
-    type_text "source $COMPLETIONS/ddblock.bash; PATH=$BATS_TEST_TMPDIR/bin:\$PATH; cd $BATS_TEST_TMPDIR; clear"
+    type_text "source $COMPLETIONS/ddblock.bash; PATH=$BATS_TEST_TMPDIR/bin:\$PATH; cd $BATS_TEST_TMPDIR; clear; echo sourced"
     press Enter
-    sleep 0.5
+    wait_for '^sourced$'
+    wait_for '^ready> *$'
     type_text "ddblock sho"
     press Tab
     type_text "--fi"

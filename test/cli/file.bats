@@ -80,15 +80,12 @@ teardown() {
 }
 
 @test "a release wakes the next waiter" {
-    local waiter
     start_holder
     SECONDS=0
-    ddblock run --lease 10m --poll 2m "$LOCK" -- true 3>&- &
-    waiter=$!
-    sleep 1 # until it waits
+    start_waiter --lease 10m --poll 2m "$LOCK" -- true
     kill -TERM "$holder_pid"
     expect_end 143 "$holder_pid"
-    wait "$waiter"
+    expect_end 0 "$pid"
     [ "$SECONDS" -lt 60 ]
 }
 
