@@ -149,7 +149,7 @@ names_come_back() {
 
 @test "bash: the Tab key" {
     make_locks "a b"
-    open_terminal 150 60 # room for all options
+    open_terminal 150 60 # space for all options
     type_text "source $COMPLETIONS/ddblock.bash; PATH=$BATS_TEST_TMPDIR/bin:\$PATH; cd $BATS_TEST_TMPDIR; clear; echo sourced"
     press Enter
     wait_for '^sourced$'

@@ -15,20 +15,20 @@ teardown() {
 
 @test "users of a group share a file that was made for it" {
     [ "$(id -u)" = 0 ] && command -v setpriv >/dev/null || skip "only root can be somebody else"
-    local folder user tool
-    folder=$(mktemp -d) # only root can reach the test's own directory
-    tool=$folder/ddblock
-    chmod 755 "$folder"
+    local dir user tool
+    dir=$(mktemp -d) # only root can reach the test's own directory
+    tool=$dir/ddblock
+    chmod 755 "$dir"
     install -m 755 "$DDBLOCK" "$tool"
-    install -d -m 2770 -g 2000 "$folder/jobs"
-    install -m 660 -g 2000 /dev/null "$folder/jobs/locks"
+    install -d -m 2770 -g 2000 "$dir/jobs"
+    install -m 660 -g 2000 /dev/null "$dir/jobs/locks"
     for user in 1001 1002 0 1003; do
         run -0 setpriv --reuid "$user" --regid "$user" --groups 2000 \
-            "$tool" run --file "$folder/jobs/locks" "$LOCK" -- true
+            "$tool" run --file "$dir/jobs/locks" "$LOCK" -- true
     done
     run -69 setpriv --reuid 1004 --regid 1004 --clear-groups \
-        "$tool" run --file "$folder/jobs/locks" "$LOCK" -- true
-    rm -r "$folder"
+        "$tool" run --file "$dir/jobs/locks" "$LOCK" -- true
+    rm -r "$dir"
 }
 
 @test "the command knows its lock" { the_command_knows_its_lock; }
