@@ -284,14 +284,14 @@ static int64_t keep_killing(struct supervisor *supervisor)
     if (now_ms < supervisor->kill_at_ms) {
         return supervisor->kill_at_ms - now_ms;
     }
+    tree_kill(supervisor->child.tree);
     if (supervisor->killed_ms == 0) {
-        supervisor->killed_ms = now_ms;
+        supervisor->killed_ms = boot_clock_ms(); /* on a busy machine, the kill took time */
     } else if (now_ms - supervisor->killed_ms >= DYING_MS && !supervisor->told_survivors) {
         supervisor->told_survivors = true;
         say_event(MESSAGE_WARNING, "SIGKILL does not end %s: %s is kept for as long as possible",
                   tree_text(supervisor->child.tree, processes), supervisor->shown);
     }
-    tree_kill(supervisor->child.tree);
     return supervisor->told_survivors ? DYING_MS : JOB_POLL_MS;
 }
 
