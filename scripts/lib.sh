@@ -99,6 +99,7 @@ missing_for_tests() {
     has_library glib-2.0 || echo libglib2.0-dev
     has_library libsystemd || echo libsystemd-dev
     has_command bats || echo bats
+    has_command perl || echo perl # for a job that forks quickly
     has_command spin || echo spin
     has_command ps || echo procps
     has_command script || echo bsdutils

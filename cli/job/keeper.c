@@ -33,7 +33,7 @@ struct keeper {
     struct keeper_state *state;
     struct events *events;
     pid_t ddblock;
-    int64_t lapsed_ms; /* the overdue_ms that was last acted on */
+    int64_t lapsed_ms; /* the overdue_ms for which the job was last stopped or ended */
 };
 
 static void pass_life(int fd)
@@ -260,11 +260,12 @@ static int64_t guard(struct keeper *keeper)
         return left_ms;
     }
     if (overdue_ms != keeper->lapsed_ms) {
-        keeper->lapsed_ms = overdue_ms;
+        tree_stop_quickly(&state->tree);
         if (tree_can_stop(&state->tree)) {
-            tree_stop(&state->tree);
+            keeper->lapsed_ms = tree_stop(&state->tree) ? overdue_ms : 0;
             state->lapse = KEEPER_STOPPED_JOB;
         } else {
+            keeper->lapsed_ms = overdue_ms;
             state->lapse = KEEPER_ENDED_JOB;
             end_job(keeper, LAST_GRACE_MS);
         }

@@ -16,7 +16,7 @@
 
 enum {
     STAT_SIZE = 1024,
-    PATH_SIZE = 32,
+    PATH_SIZE = 48,
     FIRST_CAPACITY = 1024,
     /* The directory is read about thirty entries at a time, so that the newest processes are listed
      * as late as possible. */
@@ -104,6 +104,39 @@ bool process_entry_signal(const struct process_entry *entry, int signal)
     return allowed;
 }
 
+size_t process_newest_children(pid_t pid, pid_t ret_children[NEWEST_CHILDREN_MAX])
+{
+    pid_t last[NEWEST_CHILDREN_MAX]; /* a ring: the kernel lists the newest child last */
+    char path[PATH_SIZE];
+    char text[STAT_SIZE];
+    size_t listed = 0;
+    size_t count = 0;
+    pid_t child = 0;
+    ssize_t size;
+    int fd;
+
+    (void)snprintf(path, sizeof(path), "/proc/%d/task/%d/children", (int)pid, (int)pid);
+    fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) {
+        return 0;
+    }
+    while ((size = read(fd, text, sizeof(text))) > 0) {
+        for (ssize_t at = 0; at < size; at++) {
+            if (text[at] != ' ') {
+                child = 10 * child + (text[at] - '0');
+            } else {
+                last[listed++ % NEWEST_CHILDREN_MAX] = child;
+                child = 0;
+            }
+        }
+    }
+    (void)close(fd);
+    while (listed > 0 && count < NEWEST_CHILDREN_MAX) {
+        ret_children[count++] = last[--listed % NEWEST_CHILDREN_MAX];
+    }
+    return count;
+}
+
 /* Makes space for one more entry. False: there is no memory. */
 static bool reserve(struct process_table *table)
 {
@@ -152,6 +185,28 @@ void process_table_read(struct process_table *table)
     (void)close(fd);
     /* If process 1 is hidden, others may be too: proc(5), hidepid. */
     table->complete = size == 0 && process_table_find(table, 1) != NULL;
+}
+
+/* An insertion sort, because qsort may allocate. The order of the pids is nearly that of age, and
+ * decides among processes that started in the same tick. */
+void process_table_keep_marked(struct process_table *table)
+{
+    struct process_entry *entries = table->entries;
+    size_t kept = 0;
+
+    for (size_t i = 0; i < table->count; i++) {
+        struct process_entry entry = entries[i];
+
+        if (entry.mark != 0) {
+            size_t at = kept++;
+
+            for (; at > 0 && entries[at - 1].start > entry.start; at--) {
+                entries[at] = entries[at - 1];
+            }
+            entries[at] = entry;
+        }
+    }
+    table->count = kept;
 }
 
 void process_table_finish(struct process_table *table)

@@ -41,8 +41,19 @@ bool process_entry_has_ended(const struct process_entry *entry);
  * exists and we may not signal it. */
 bool process_entry_signal(const struct process_entry *entry, int signal);
 
+enum { NEWEST_CHILDREN_MAX = 64 };
+
+/* Lists the newest children of a process's first thread, newest first, and returns their number.
+ * This is quick but unreliable: it may omit children, and some kernels list none (proc(5),
+ * /proc/pid/task/tid/children). */
+size_t process_newest_children(pid_t pid, pid_t ret_children[NEWEST_CHILDREN_MAX]);
+
 /* Reads one process after the other: those that start or end meanwhile may be missing. */
 void process_table_read(struct process_table *table);
+
+/* Drops the entries whose mark is 0, and sorts the rest by their start, oldest first.
+ * process_table_find does not work afterwards. */
+void process_table_keep_marked(struct process_table *table);
 
 void process_table_finish(struct process_table *table);
 

@@ -156,7 +156,7 @@ static int64_t pause_job(struct supervisor *supervisor, int64_t left_ms)
     if (left_ms > supervisor->kill_times.kill_ms) {
         return left_ms - supervisor->kill_times.kill_ms; /* a heartbeat may come in time */
     }
-    tree_stop(supervisor->child.tree);
+    (void)tree_stop(supervisor->child.tree);
     note_pause(supervisor);
     return JOB_POLL_MS;
 }

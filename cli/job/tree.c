@@ -14,12 +14,22 @@ enum { OUTSIDE, OWN, INNER /* in the job of a ddblock that is part of ours */ };
 /* A process in an uninterruptible sleep never stops, so the attempts are bounded. */
 enum { STOP_ROUNDS_MAX = 4 };
 
+/* Each walk catches a process that forks all the time unless it forks again within microseconds.
+ * The walks are bounded because we may not be allowed to stop it, and their depth for the sake of
+ * the stack. */
+enum { WALKS_MAX = 16, WALK_DEPTH_MAX = 32 };
+
 /* How many processes a message names, so that it fits on one line. */
 enum { NAMED_MAX = 8 };
 
 static bool is_keeper(const struct process_entry *process)
 {
     return strcmp(process->name, KEEPER_NAME) == 0;
+}
+
+static bool is_running(const struct process_entry *process)
+{
+    return process->state != 'T' && process->state != 't' && !process_entry_has_ended(process);
 }
 
 static bool is_remembered(const struct tree *tree, pid_t session)
@@ -47,10 +57,9 @@ static bool is_job_session(const struct tree *tree, const struct process_table *
 
 /* Returns the mark of a process, derived from the marks that other processes have so far. */
 static int mark_of(const struct tree *tree, const struct process_table *table,
-                   const struct process_entry *process, pid_t own_session)
+                   const struct process_entry *process, const struct process_entry *parent,
+                   pid_t own_session)
 {
-    const struct process_entry *parent = process_table_find(table, process->parent);
-
     if (process->parent == tree->root) {
         /* ddblock may have children from before its exec, such as a tee(1) for its output. */
         bool is_older = tree->root != tree->keeper &&
@@ -71,7 +80,7 @@ static int mark_of(const struct tree *tree, const struct process_table *table,
     return parent->mark;
 }
 
-/* Reads the process table, and marks the processes of the job. */
+/* Reads the process table, and keeps the processes of the job, oldest first. */
 static void find(const struct tree *tree, struct process_table *table)
 {
     struct process_entry self = {0};
@@ -85,11 +94,79 @@ static void find(const struct tree *tree, struct process_table *table)
             struct process_entry *process = &table->entries[i];
 
             if (process->mark == OUTSIDE) {
-                process->mark = mark_of(tree, table, process, self.session);
+                process->mark = mark_of(tree, table, process,
+                                        process_table_find(table, process->parent), self.session);
                 found = found || process->mark != OUTSIDE;
             }
         }
     }
+    process_table_keep_marked(table);
+}
+
+/* A walk signals the job from the top down, following each process's list of children. It may miss
+ * processes, so it cannot replace find. But it signals each one as soon as it is listed, before it
+ * can move to a new child, and its cost does not depend on the rest of the machine. */
+struct walk {
+    const struct tree *tree;
+    int signal;
+    pid_t own_session;
+    uint64_t listed; /* the sum of the pids, which tells whether the job has changed */
+    bool ran;        /* a process that got the signal had not stopped yet */
+    bool refused;    /* we may not signal one of them */
+};
+
+static void walk_below(struct walk *walk, const struct process_entry *parent, int depth)
+{
+    static const struct process_table no_table;
+    pid_t children[NEWEST_CHILDREN_MAX];
+    size_t count = depth < WALK_DEPTH_MAX ? process_newest_children(parent->pid, children) : 0;
+
+    for (size_t i = 0; i < count; i++) {
+        struct process_entry child = {0};
+
+        if (process_entry_read(children[i], &child) && child.parent == parent->pid) {
+            child.mark = mark_of(walk->tree, &no_table, &child, parent, walk->own_session);
+            if (child.mark == OUTSIDE) {
+                continue;
+            }
+            if (child.state != 'T' && !process_entry_signal(&child, walk->signal)) {
+                walk->refused = true;
+            } else if (!process_entry_has_ended(&child)) {
+                walk->ran = walk->ran || is_running(&child);
+                walk_below(walk, &child, depth + 1);
+            }
+        }
+        walk->listed += (uint64_t)children[i];
+    }
+}
+
+static struct walk walk_job(const struct tree *tree, int signal)
+{
+    struct process_entry root = {.pid = tree->root};
+    struct process_entry self = {0};
+    struct walk walk = {.tree = tree, .signal = signal};
+
+    if (process_entry_read(process_table_self(), &self)) {
+        walk.own_session = self.session;
+        walk_below(&walk, &root, 0);
+    }
+    return walk;
+}
+
+/* Stops what the walks find, until two of them agree. True if all of that has stopped. */
+static bool stop_by_walking(const struct tree *tree)
+{
+    uint64_t listed = 0;
+
+    for (int i = 0; i < WALKS_MAX; i++) {
+        struct walk walk = walk_job(tree, SIGSTOP);
+
+        if (walk.listed == listed) {
+            return !walk.ran;
+        }
+        listed = walk.listed;
+    }
+    return false;
 }
 
 static void remember(struct tree *tree, const struct process_table *table)
@@ -97,7 +174,7 @@ static void remember(struct tree *tree, const struct process_table *table)
     for (size_t i = 0; i < table->count; i++) {
         const struct process_entry *process = &table->entries[i];
 
-        if (process->mark != OUTSIDE && !is_remembered(tree, process->session)) {
+        if (!is_remembered(tree, process->session)) {
             unsigned index = tree->session_count++;
 
             if (index < TREE_SESSIONS_MAX) {
@@ -129,7 +206,7 @@ static bool signal_group(const struct tree *tree, int signal)
 
 static bool is_in_scope(const struct process_entry *process, enum tree_scope scope, int signal)
 {
-    if (process->mark == OUTSIDE || (process->mark == INNER && scope != TREE_ALL)) {
+    if (process->mark == INNER && scope != TREE_ALL) {
         return false;
     }
     /* An inner keeper would pass the signal to its ddblock, which gets it anyway. */
@@ -150,7 +227,9 @@ void tree_signal(struct tree *tree, enum tree_scope scope, int signal)
         remember(tree, &table);
     }
     skip_group = scope == TREE_OTHERS || signal_group(tree, signal);
-    for (size_t i = table.count; i > 0; i--) { /* newest first: they are the likeliest to fork */
+    /* Children first. If a parent died first, the kernel might continue its stopped children:
+     * exit(3), on orphaned process groups. */
+    for (size_t i = table.count; i > 0; i--) {
         const struct process_entry *process = &table.entries[i - 1];
 
         if (is_in_scope(process, scope, signal) &&
@@ -171,40 +250,57 @@ bool tree_can_stop(struct tree *tree)
     for (size_t i = 0; can_stop && i < table.count; i++) {
         const struct process_entry *process = &table.entries[i];
 
-        can_stop = process->mark == OUTSIDE || process_entry_has_ended(process) ||
-                   process_entry_signal(process, 0);
+        can_stop = process_entry_has_ended(process) || process_entry_signal(process, 0);
     }
     process_table_finish(&table);
     return can_stop;
 }
 
-void tree_stop(struct tree *tree)
+void tree_stop_quickly(const struct tree *tree)
 {
-    bool ran = true;
+    if (!walk_job(tree, 0).refused) {
+        (void)stop_by_walking(tree);
+    }
+}
+
+/* Stops what the process table shows. True if all of that was stopped already. */
+static bool stop_by_table(struct tree *tree)
+{
+    struct process_table table;
+    bool ran = false;
+
+    find(tree, &table);
+    remember(tree, &table); /* a walk knows only the remembered sessions */
+
+    for (size_t i = table.count; i > 0; i--) { /* the newest are the likeliest to fork */
+        const struct process_entry *process = &table.entries[i - 1];
+
+        if (process->state != 'T' && process_entry_signal(process, SIGSTOP)) {
+            ran = ran || is_running(process);
+        }
+    }
+    process_table_finish(&table);
+    return !ran;
+}
+
+bool tree_stop(struct tree *tree)
+{
+    bool stopped = false;
 
     (void)signal_group(tree, SIGSTOP);
-    for (int round = 0; ran && round < STOP_ROUNDS_MAX; round++) {
-        struct process_table table;
-
-        find(tree, &table);
-        ran = false;
-        for (size_t i = table.count; i > 0; i--) { /* newest first, as in tree_signal */
-            const struct process_entry *process = &table.entries[i - 1];
-
-            if (process->mark != OUTSIDE && process->state != 'T' &&
-                process_entry_signal(process, SIGSTOP)) {
-                ran = ran || !process_entry_has_ended(process);
-            }
-        }
-        process_table_finish(&table);
+    (void)stop_by_walking(tree);
+    for (int round = 0; !stopped && round < STOP_ROUNDS_MAX; round++) {
+        stopped = stop_by_table(tree);
+        stopped = stop_by_walking(tree) && stopped;
     }
+    return stopped;
 }
 
 /* Stopped first: a child that was started in a new session after the table was read would look
  * like a daemon once its parent is killed. */
 void tree_kill(struct tree *tree)
 {
-    tree_stop(tree);
+    (void)tree_stop(tree);
     tree_signal(tree, TREE_ALL, SIGKILL);
 }
 
@@ -214,15 +310,13 @@ bool tree_lives(struct tree *tree)
 {
     unsigned reaped = tree->reaped;
     struct process_table table;
-    bool lives = false;
+    bool lives;
 
     if (tree->group > 0) {
         return true;
     }
     find(tree, &table);
-    for (size_t i = 0; i < table.count; i++) {
-        lives = lives || table.entries[i].mark != OUTSIDE;
-    }
+    lives = table.count > 0;
     process_table_finish(&table);
     return lives || tree->reaped != reaped;
 }
@@ -239,7 +333,7 @@ char *tree_text(struct tree *tree, char *target)
         const struct process_entry *process = &table.entries[i];
         char name[4 * sizeof(process->name) + 8]; /* each byte may become \xNN */
 
-        if (process->mark != OUTSIDE && !process_entry_has_ended(process) && count++ < NAMED_MAX) {
+        if (!process_entry_has_ended(process) && count++ < NAMED_MAX) {
             used += snprintf(target + used, (size_t)(TREE_TEXT_SIZE - used), "%s%s (%d)",
                              used > 0 ? ", " : "", escape_string(name, sizeof(name), process->name),
                              (int)process->pid);

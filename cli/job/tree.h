@@ -54,8 +54,13 @@ void tree_signal(struct tree *tree, enum tree_scope scope, int signal);
  * under sudo(8). False if in doubt. */
 bool tree_can_stop(struct tree *tree);
 
-/* Stops all of the job, also what it starts meanwhile. */
-void tree_stop(struct tree *tree);
+/* Stops most of the job at once, unless it finds a process that SIGSTOP does not reach. It is for
+ * the time before tree_can_stop, which reads all of /proc and is slow on a busy machine. */
+void tree_stop_quickly(const struct tree *tree);
+
+/* Stops all of the job, also what it starts meanwhile, and remembers its sessions. False: some of
+ * it has not stopped yet and may still finish a fork, so the call must be repeated. */
+bool tree_stop(struct tree *tree);
 
 /* Sends SIGKILL to all of the job. To be repeated while tree_lives. */
 void tree_kill(struct tree *tree);
