@@ -126,7 +126,7 @@ file(GLOB suites CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */*.bats
 foreach(suite ${suites})
     string(REGEX REPLACE "[/.]" "_" name ${suite})
     string(REGEX REPLACE "_bats$" "" name ${name})
-    add_test(NAME ${name} COMMAND bats ${CMAKE_CURRENT_SOURCE_DIR}/${suite})
+    add_test(NAME ${name} COMMAND bats --print-output-on-failure ${CMAKE_CURRENT_SOURCE_DIR}/${suite})
     set_tests_properties(${name} PROPERTIES
         ENVIRONMENT "DDBLOCK=$<TARGET_FILE:ddblock_cli>;DDBLOCK_RELEASE=${PROJECT_SOURCE_DIR}/build/release/cli/ddblock")
     if(name MATCHES "^torture_")
