@@ -49,7 +49,7 @@ teardown() {
 }
 
 @test "exit status: 69 and 78 if the file cannot be used" {
-    run -69 "$DDBLOCK" run --file "$BATS_TEST_TMPDIR/no/such/folder" "$LOCK" -- true
+    run -69 "$DDBLOCK" run --file "$BATS_TEST_TMPDIR/no/such/directory" "$LOCK" -- true
     echo "no locks" >"$BATS_TEST_TMPDIR/notes"
     run -78 "$DDBLOCK" run --file "$BATS_TEST_TMPDIR/notes" "$LOCK" -- true
     [ "$(cat "$BATS_TEST_TMPDIR/notes")" = "no locks" ]

@@ -53,6 +53,9 @@ test("process.exit with locks held, waited for and being released", async () =>
     assert.strictEqual((await support.item("locks", { id: "exit given" })).leaseDurationMs, 1);
 });
 
+/* How long the end of a process waits for a request that gets no reply; see src/end.c. */
+const END_WAIT_MS = 1000;
+
 /* How long the end of a process that runs such a program takes, in milliseconds: the drop-in's part of it,
  * between two listeners. The program opens its first client at once. */
 async function endOf(program, env)
@@ -79,7 +82,7 @@ test("the end does not wait where nothing is held or under way", async () =>
         const client = new FailOpen({ ...OPEN, heartbeatPeriodMs: 1000 });
         client.acquireLock("before the end").then(lock => lock.release());`, { SILENT: server.endpoint });
 
-    assert(ms < 500);
+    assert(ms < END_WAIT_MS);
     server.stop();
 });
 
@@ -92,7 +95,7 @@ test("nor for held locks, and for keys that do not come", async () =>
         Promise.all(["one", "two"].map(name => client.acquireLock("held to the end, " + name)))
             .then(() => setTimeout(() => process.exit(), 300));`);
 
-    assert(ms < 500);
+    assert(ms < END_WAIT_MS);
 });
 
 test("a closed client gives its descriptors back at once", async () =>

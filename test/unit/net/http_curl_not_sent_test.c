@@ -217,7 +217,7 @@ TEST(no_tls_in_time_is_not_sent)
     (void)close(listener);
 }
 
-/* In an outage more connections are given up than a client may have. A listener without room for
+/* In an outage more connections are given up than a client may have. A listener without space for
  * them leaves them unanswered, as a network does that drops packets. */
 TEST(a_server_is_reached_again_after_a_long_outage)
 {
