@@ -67,12 +67,12 @@ next_holder_is_alone() {
 
 # The kernel continues a stopped process group when it loses its last parent in the session.
 @test "killing a stopped job does not wake a child whose id is lower than its parent's" {
-    cat >write <<'END'
+    cat >writer <<'END'
 $SIG{HUP} = "IGNORE";
 setpgrp;
 select undef, undef, undef, 0.001 while syswrite STDOUT, "old\n";
 END
-    start_job 'setsid sh -c "sh next_pid 5000; . ./idle; sh next_pid 1000; perl write; exit"'
+    start_job 'setsid sh -c "sh next_pid 5000; . ./idle; sh next_pid 1000; perl writer; exit"'
     kill -STOP "$pid"
     next_holder_is_alone
 }
