@@ -283,15 +283,16 @@ static bool stop_by_table(struct tree *tree)
     return !ran;
 }
 
-bool tree_stop(struct tree *tree)
+bool tree_stop(const struct tree *tree)
 {
+    struct tree copy = *tree; /* if the job continues, its sessions may still become daemons */
     bool stopped = false;
 
     (void)signal_group(tree, SIGSTOP);
-    (void)stop_by_walking(tree);
+    (void)stop_by_walking(&copy);
     for (int round = 0; !stopped && round < STOP_ROUNDS_MAX; round++) {
-        stopped = stop_by_table(tree);
-        stopped = stop_by_walking(tree) && stopped;
+        stopped = stop_by_table(&copy);
+        stopped = stop_by_walking(&copy) && stopped;
     }
     return stopped;
 }

@@ -58,9 +58,9 @@ bool tree_can_stop(struct tree *tree);
  * the time before tree_can_stop, which reads all of /proc and is slow on a busy machine. */
 void tree_stop_quickly(const struct tree *tree);
 
-/* Stops all of the job, also what it starts meanwhile, and remembers its sessions. False: some of
- * it has not stopped yet and may still finish a fork, so the call must be repeated. */
-bool tree_stop(struct tree *tree);
+/* Stops all of the job, also what it starts meanwhile. False: some of it has not stopped yet and
+ * may still finish a fork, so the call must be repeated. */
+bool tree_stop(const struct tree *tree);
 
 /* Sends SIGKILL to all of the job. To be repeated while tree_lives. */
 void tree_kill(struct tree *tree);

@@ -125,3 +125,7 @@ only_in_a_table() {
     only_in_a_table
     try_trees stop_ddblock 76 --lease 4s
 }
+
+@test "the lease ends, with --on-lost kill" {
+    try_trees true 76 --lease 4s --heartbeat 0 --on-lost kill
+}

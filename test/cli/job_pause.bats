@@ -1,0 +1,43 @@
+# job_pause.bats - what the keeper does to the job while ddblock is stopped.
+# shellcheck disable=SC2016 # the inner shells expand
+
+load helpers
+
+setup_file() {
+    create_table job_pause
+}
+
+setup() {
+    use_dynamodb
+    lock_name
+    cd "$BATS_TEST_TMPDIR"
+    export ASAN_OPTIONS=detect_leaks=0 # the check stops a process, and SIGCONT makes it hang
+    printf '#!/bin/sh\necho $$ >"$1"\nexec sleep 60\n' >serve
+    chmod +x serve
+}
+
+teardown() {
+    end_holder
+    [ ! -s daemon ] || kill -KILL "$(<daemon)" 2>/dev/null || true
+}
+
+# pause_job SCRIPT: runs it until it has started "./serve one", and stops ddblock until that is stopped.
+pause_job() {
+    start_ddblock --lease 4s "$LOCK" -- sh -c "$1"
+    holder_pid=$pid
+    wait_until test -s one
+    kill -STOP "$pid"
+    wait_until is_stopped "$(<one)"
+}
+
+@test "a process that becomes a daemon after a pause is left alone" {
+    pause_job '(setsid ./serve daemon & until [ -s daemon ]; do sleep 0.05; done; exec ./serve one); ./serve two'
+    wait_until is_stopped "$(<daemon)"
+    kill -CONT "$pid"
+    wait_until err_has "is held again"
+    kill -TERM "$(<one)"
+    wait_until test -s two
+    kill -TERM "$pid"
+    expect_end 143 "$pid"
+    grep -q '^State:.[RS]' "/proc/$(<daemon)/status"
+}
