@@ -33,7 +33,9 @@ struct keeper {
     struct keeper_state *state;
     struct events *events;
     pid_t ddblock;
-    int64_t lapsed_ms; /* the overdue_ms for which the job was last stopped or ended */
+    int64_t lapsed_ms;  /* the overdue_ms that was last acted on */
+    int64_t noticed_ms; /* when that began */
+    int64_t stop_at_ms; /* when to stop the job, or to try again; INT64_MAX: it is done */
 };
 
 static void pass_life(int fd)
@@ -250,22 +252,30 @@ static int64_t guard(struct keeper *keeper)
 {
     struct keeper_state *state = keeper->state;
     int64_t overdue_ms = state->overdue_ms;
-    int64_t left_ms = overdue_ms - boot_clock_ms();
+    int64_t now_ms = boot_clock_ms();
 
     if (overdue_ms == INT64_MAX || keeper->options->life_fd >= 0 ||
         keeper->options->on_lost == ON_LOST_IGNORE) {
         return INT64_MAX;
     }
-    if (left_ms > 0) {
-        return left_ms;
+    if (now_ms < overdue_ms) {
+        return overdue_ms - now_ms;
     }
     if (overdue_ms != keeper->lapsed_ms) {
+        keeper->lapsed_ms = overdue_ms;
+        keeper->noticed_ms = keeper->stop_at_ms = now_ms;
+    }
+    if (now_ms >= keeper->stop_at_ms) {
+        keeper->stop_at_ms = INT64_MAX;
         tree_stop_quickly(&state->tree);
         if (tree_can_stop(&state->tree)) {
-            keeper->lapsed_ms = tree_stop(&state->tree) ? overdue_ms : 0;
+            /* The intervals double, because some processes never stop: the parent of a vfork(2)
+             * whose child is stopped, for example. */
+            if (!tree_stop(&state->tree)) {
+                keeper->stop_at_ms = now_ms + (now_ms - keeper->noticed_ms);
+            }
             state->lapse = KEEPER_STOPPED_JOB;
         } else {
-            keeper->lapsed_ms = overdue_ms;
             state->lapse = KEEPER_ENDED_JOB;
             end_job(keeper, LAST_GRACE_MS);
         }
@@ -277,7 +287,7 @@ static int64_t guard(struct keeper *keeper)
 _Noreturn void keeper_run(const struct keeper_options *options, struct keeper_state *state,
                           struct events *events, pid_t ddblock)
 {
-    struct keeper keeper = {options, state, events, ddblock, 0};
+    struct keeper keeper = {options, state, events, ddblock, 0, 0, 0};
     sigset_t all;
 
     (void)sigfillset(&all);

@@ -41,3 +41,27 @@ pause_job() {
     expect_end 143 "$pid"
     grep -q '^State:.[RS]' "/proc/$(<daemon)/status"
 }
+
+reads_little() {
+    local before
+    before=$(sed -n 's/^rchar: //p' "/proc/$1/io")
+    sleep 1
+    (($(sed -n 's/^rchar: //p' "/proc/$1/io") - before < 1000))
+}
+
+# The parent of a vfork(2) sleeps uninterruptibly until its child executes a program. Here the
+# child waits for a FIFO before that.
+@test "the keeper does not read /proc all the time for a process that never stops" {
+    mkfifo fifo
+    cat >spawn.py <<'END'
+import os
+os.posix_spawn("/bin/true", ["true"], {}, file_actions=[(os.POSIX_SPAWN_OPEN, 0, "fifo", 0, 0)])
+END
+    pause_job 'python3 spawn.py & until [ "$(ps -o s= $!)" = D ] && pgrep -P $!; do sleep 0.05; done; ./serve one'
+    local keeper
+    keeper=$(pgrep -P "$pid")
+    for _ in {1..20}; do
+        ! reads_little "$keeper" || return 0
+    done
+    false
+}
