@@ -159,6 +159,14 @@ static bool reserve(struct process_table *table)
     return true;
 }
 
+/* If process 1 is hidden, others may be too: proc(5), hidepid. */
+bool process_table_shows_all(void)
+{
+    struct process_entry first = {0};
+
+    return process_entry_read(1, &first);
+}
+
 void process_table_read(struct process_table *table)
 {
     alignas(struct dirent64) char names[NAMES_SIZE];
@@ -183,8 +191,7 @@ void process_table_read(struct process_table *table)
         }
     }
     (void)close(fd);
-    /* If process 1 is hidden, others may be too: proc(5), hidepid. */
-    table->complete = size == 0 && process_table_find(table, 1) != NULL;
+    table->complete = size == 0 && process_table_shows_all();
 }
 
 /* An insertion sort, because qsort may allocate. The order of the pids is nearly that of age, and

@@ -48,6 +48,9 @@ enum { NEWEST_CHILDREN_MAX = 64 };
  * /proc/pid/task/tid/children). */
 size_t process_newest_children(pid_t pid, pid_t ret_children[NEWEST_CHILDREN_MAX]);
 
+/* False: /proc may hide processes from us. */
+bool process_table_shows_all(void);
+
 /* Reads one process after the other: those that start or end meanwhile may be missing. */
 void process_table_read(struct process_table *table);
 

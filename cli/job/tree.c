@@ -258,7 +258,7 @@ bool tree_can_stop(struct tree *tree)
 
 void tree_stop_quickly(const struct tree *tree)
 {
-    if (!walk_job(tree, 0).refused) {
+    if (process_table_shows_all() && !walk_job(tree, 0).refused) {
         (void)stop_by_walking(tree);
     }
 }

@@ -54,8 +54,9 @@ void tree_signal(struct tree *tree, enum tree_scope scope, int signal);
  * under sudo(8). False if in doubt. */
 bool tree_can_stop(struct tree *tree);
 
-/* Stops most of the job at once, unless it finds a process that SIGSTOP does not reach. It is for
- * the time before tree_can_stop, which reads all of /proc and is slow on a busy machine. */
+/* Stops most of the job at once, unless /proc hides processes or shows one that SIGSTOP does not
+ * reach. It is for the time before tree_can_stop, which reads all of /proc and is slow on a busy
+ * machine. */
 void tree_stop_quickly(const struct tree *tree);
 
 /* Stops all of the job, also what it starts meanwhile. False: some of it has not stopped yet and

@@ -65,3 +65,21 @@ END
     done
     false
 }
+
+# Otherwise a wrapper could not pass SIGTERM on to the processes that are hidden.
+# The many children give a SIGSTOP the time to take effect.
+@test "a job is not stopped before its SIGTERM if /proc hides processes" {
+    unshare --pid --fork --mount-proc true 2>/dev/null || skip "no PID namespace to be had"
+    unshare --pid --fork --mount --kill-child sh -c \
+        'mount -t proc -o hidepid=2,gid=1 proc /proc && "$@"; sleep 60' sh \
+        setpriv --bounding-set -sys_ptrace "$DDBLOCK" run "${PLACE[@]}" --verbose --lease 4s "$LOCK" -- \
+        sh -c 'for i in $(seq 100); do sleep 60 & done; exec ./serve one' 2>err 3>&- &
+    holder_pid=$!
+    wait_until test -s one
+    pid=$(pgrep -P "$(pgrep -P "$holder_pid")" -x ddblock)
+    kill -STOP "$pid"
+    wait_until is_dead "$(pgrep -P "$pid")" # the keeper exits with the job
+    kill -CONT "$pid"
+    wait_until err_has "the command ended"
+    err_has "with status 143" # a stopped process dies only of SIGKILL
+}
