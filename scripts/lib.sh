@@ -100,6 +100,7 @@ missing_for_tests() {
     has_library libsystemd || echo libsystemd-dev
     has_command bats || echo bats
     has_command perl || echo perl # for a job that forks quickly
+    has_command strace || echo strace # which holds up the keeper
     has_command spin || echo spin
     has_command ps || echo procps
     has_command script || echo bsdutils

@@ -324,6 +324,9 @@ static void resume(struct supervisor *supervisor)
         (supervisor->terminal->given || terminal_starts_given(supervisor->terminal))) {
         terminal_give(supervisor->terminal, supervisor->child.pid);
     }
+    /* The keeper reports no SIGCONT if it is still busy stopping the job. */
+    supervisor->stopped = false;
+    supervisor->child.state->change = 0;
     tree_signal(supervisor->child.tree, TREE_OWN, SIGCONT);
 }
 
@@ -385,7 +388,8 @@ static bool follow_command(struct supervisor *supervisor)
         follow_end(supervisor);
     } else if (signal == SIGCONT) {
         supervisor->stopped = false;
-    } else if (signal != 0 && !supervisor->paused && supervisor->kill_at_ms == 0) {
+    } else if (signal != 0 && !supervisor->paused && supervisor->kill_at_ms == 0 &&
+               supervisor->child.state->lapse == KEEPER_NO_LAPSE) {
         supervisor->stopped = true;
         follow_stop(supervisor, signal);
     } else {

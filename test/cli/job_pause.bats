@@ -83,3 +83,23 @@ END
     wait_until err_has "the command ended"
     err_has "with status 143" # a stopped process dies only of SIGKILL
 }
+
+# strace holds the keeper up between its first SIGSTOP and the one to the command's group.
+@test "the job continues even if the keeper stops it after the lock is held again" {
+    command -v strace >/dev/null || skip "no strace"
+    start_ddblock --verbose --lease 4s "$LOCK" -- sh -c 'setsid ./serve one & echo $$ >top; wait'
+    holder_pid=$pid
+    wait_until test -s one -a -s top
+    kill -STOP "$(<top)" # as ^Z does
+    wait_until err_has "the command was stopped"
+    strace -p "$(pgrep -P "$pid")" -e trace=kill -e inject=kill:delay_enter=2s:when=1 2>trace 3>&- &
+    wait_until test -s trace
+    grep -q attached trace || skip "strace cannot attach"
+    kill -STOP "$pid"
+    wait_until grep -q SIGSTOP trace
+    kill -CONT "$pid"
+    wait_until grep -q 'kill(.*SIGCHLD' trace
+    kill -KILL "$(<one)"
+    wait_until is_dead "$pid"
+    expect_end 0 "$pid"
+}
