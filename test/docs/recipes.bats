@@ -41,7 +41,7 @@ cron_job() {
 }
 
 script_that_locks_itself() {
-    sed -n '/exec ddblock run/p' "$ROOT/man/ddblock-run.1"
+    sed -n '/^self=/,/exec ddblock run/p' "$ROOT/man/ddblock-run.1"
     echo 'exec ./job'
 }
 

@@ -60,7 +60,7 @@ two_copies() {
 }
 
 self_locking_script() {
-    printf '#!/bin/sh -u\n%s\nexec ./step\n' "$(recipe "$1" 'exec ddblock run' '^')" >script
+    printf '#!/bin/sh -u\n%s\nexec ./step\n' "$(recipe "$1" '^self=' 'exec ddblock run')" >script
     chmod +x script
 }
 
@@ -101,6 +101,7 @@ next_copy_runs() {
     for text in docs/scripts.md man/ddblock-run.1; do
         self_locking_script "$text"
         two_copies ab ./script
+        two_copies ab sh script # which is also the name of a program in PATH
         two_copies ab ddblock run --file locks nightly -- ./script
         two_copies ab ddblock run --file other-locks backup -- ./script
     done
@@ -124,6 +125,22 @@ next_copy_runs() {
     done
     diff <(sed -n '/^hold=/,/^ddblock release/p' "$ROOT/man/ddblock-acquire.1" | sed 's/\\e$/\\/') \
         <(ddblock help acquire | sed -n '/^    hold=/,/^    ddblock release/s/^    //p')
+}
+
+@test "a lock across commands: a step that fails ends the script with its status" {
+    local text name failing
+    printf '#!/bin/sh\necho >>steps\n[ "$(wc -l <steps)" -ne "$FAILING" ] || exit 9\n' >step
+    for name in first-part.sh second-part.sh bin/make; do
+        cp step "$name"
+    done
+    for text in docs/shell.md docs/scripts.md man/ddblock-acquire.1; do
+        script_with_hold_file "$text"
+        for failing in 1 2; do
+            rm -f steps
+            FAILING=$failing run -9 timeout 20 ./script 3>&- # it waits for the last copy's release
+            [ "$(wc -l <steps)" -eq "$failing" ]
+        done
+    done
 }
 
 @test "a lock across commands: the script is killed, and its step goes on without the lock" {
