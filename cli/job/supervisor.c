@@ -348,7 +348,10 @@ static void follow_stop(struct supervisor *supervisor, int signal)
         supervisor->resume_due = true;
         return;
     }
-    if (left_ms != INT64_MAX) {
+    if (left_ms != INT64_MAX && supervisor->job_keeps_lock) {
+        say_event(MESSAGE_STOPPED, "stopped: %s is kept for as long as the job lives",
+                  supervisor->shown);
+    } else if (left_ms != INT64_MAX) {
         say_event(MESSAGE_STOPPED, "stopped: %s is kept for %s only", supervisor->shown,
                   duration_text(left, left_ms));
     }
@@ -478,6 +481,7 @@ struct run_result supervisor_run(struct supervisor *supervisor, struct keeper_op
         return (struct run_result){RUN_NOT_STARTED, EXIT_LOST};
     }
     supervisor->started_ms = boot_clock_ms();
+    supervisor->job_keeps_lock = options->life_fd >= 0;
     if (supervisor->max_hold_ms != 0) {
         options->deadline_ms = supervisor->started_ms + supervisor->max_hold_ms;
         options->grace_ms = supervisor->grace_ms;

@@ -54,6 +54,7 @@ struct supervisor {
     int64_t started_ms;
     int64_t kill_at_ms;  /* from when on the job gets SIGKILL; 0: never */
     int64_t killed_ms;   /* when it first did */
+    bool job_keeps_lock; /* the lock is in a file, and does not expire while the job lives */
     bool timed_out;      /* we have acted on --max-hold */
     bool command_ended;  /* and we have acted on it */
     bool resume_due;     /* continue the job if the lock is still held */

@@ -103,10 +103,21 @@ teardown() {
     wait_for "^runs$"
     press C-z
     wait_for "Stopped"
-    wait_for 'stopped: "build" is kept for [0-9]* s only'
+    wait_for 'stopped: "build" is kept for as long as the job lives'
     type_line "fg"
     type_line "three"
     wait_for "^got=three$"
+}
+
+@test "^Z says how long a lock in a table is kept" {
+    create_table terminal
+    use_dynamodb
+    printf '%q ' env AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=test AWS_REGION=us-east-1 \
+        "$DDBLOCK" run "${PLACE[@]}" --lease 30s "$LOCK" -- sh -c 'echo runs; read x' >"$BATS_TEST_TMPDIR/run"
+    type_line "source $BATS_TEST_TMPDIR/run"
+    wait_for "^runs$"
+    press C-z
+    wait_for 'stopped: "build" is kept for [0-9]* s only'
 }
 
 @test "after ^Z and fg the command is killed if the lock was lost" {
