@@ -42,6 +42,15 @@ static bool is_copy(struct stop *stop, int signal, bool from_keeper, int64_t now
     return copy;
 }
 
+/* If this counted as a stop signal, the rest of the job would get no SIGTERM and no SIGKILL, and
+ * would keep the lock without its command. */
+static bool is_reload_after_crash(const struct child *child, int signal)
+{
+    int end_signal = child->state->ended ? child_end_signal(child) : 0;
+
+    return !always_stops(signal) && end_signal != 0 && end_signal != signal;
+}
+
 bool stop_pass_signal(struct stop *stop, const struct child *child, int signal, pid_t sender)
 {
     int64_t now_ms = boot_clock_ms();
@@ -53,6 +62,9 @@ bool stop_pass_signal(struct stop *stop, const struct child *child, int signal, 
     }
     if (stops && stop->since_ms != 0 && now_ms - stop->since_ms >= SAME_REQUEST_MS) {
         return true;
+    }
+    if (is_reload_after_crash(child, signal)) {
+        stops = false;
     }
     if (signal != SIGWINCH) {
         say_event(MESSAGE_SIGNAL, "SIG%s: passed on to the command", sigabbrev_np(signal));

@@ -190,6 +190,19 @@ one_leader_at_all_times() {
     [ "$(<log)" = "one TERM" ]
 }
 
+@test "the same if ddblock sees the reload only after the crash" {
+    start_job --grace 1s "$LOCK" -- bash -c 'trap "" HUP; echo $$ >master; ./serve one & wait'
+    kill -STOP "$pid"
+    wait_until is_stopped "$pid"
+    kill -HUP "$pid"
+    kill -KILL "$(<master)"
+    wait_until test ! -e "/proc/$(<master)"
+    kill -CONT "$pid"
+    wait_until is_dead "$(<one)"
+    expect_end 137 "$pid"
+    [ "$(<log)" = "one TERM" ]
+}
+
 @test "--max-hold ends the job of a stopped ddblock" {
     start_job --max-hold 2s --grace 500ms "$LOCK" -- sh -c 'trap "exit 0" TERM; ./serve one & wait'
     kill -STOP "$pid"
