@@ -15,6 +15,11 @@ function(apply_test_durations)
             endif()
         endif()
         math(EXPR timeout "4 * ${seconds} * ${DDBLOCK_TEST_SLOWDOWN}")
+        # Tests that run one at a time start before the other short ones, or they would end last, alone.
+        get_test_property(${test} RESOURCE_LOCK serial)
+        if(serial)
+            math(EXPR seconds "${seconds} + 1")
+        endif()
         set_tests_properties(${test} PROPERTIES TIMEOUT ${timeout} COST ${seconds})
         math(EXPR hang "${timeout} * 7 / 8") # a test in C prints its stacks first: test/support/hang.h
         set_property(TEST ${test} APPEND PROPERTY ENVIRONMENT DDBLOCK_TEST_HANG_S=${hang})
