@@ -46,7 +46,8 @@ steps() {
         !inside && /both terminals/ { terminals = "1,2" }
         !inside && match($0, /[Tt]erminal [12]/) { terminals = substr($0, RSTART + 9, 1) }' |
         sed "s#/tmp/tutorial#$HOME/tutorial#g; s#http://localhost:8000#${DDBLOCK_TEST_DYNALITE_ENDPOINT:-}#
-             s#\(TABLE=\|table create \|table \)locks#\1tutorial-$$#"
+             s#\(TABLE=\|table create \|table \)locks#\1tutorial-$$#
+             s#the command is killed, .*#${fate:-&}#"
 }
 
 # follow FIRST NEXT: types each command, and waits for each line of output.
@@ -71,5 +72,7 @@ follow() {
     follow '# Tutorial' '## 5'
     [ -n "${DDBLOCK_TEST_DYNALITE_ENDPOINT:-}" ] || skip 'there is no emulator for step 5'
     follow '## 5' '## Next'
+    # With a table, the message of step 3 ends as step 5 says.
+    fate=$(grep -o 'the job gets SIGTERM[^`]*' "$ROOT/docs/tutorial.md")
     follow '## 1' '## 5'
 }
