@@ -14,8 +14,9 @@
 
 #define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 
-/* tzfile(5): "The magic four-byte ASCII sequence "TZif" identifies the file". */
-static bool has_file(const char *name)
+/* Writes the absolute path of the zone's file into ret_path, which has PATH_MAX bytes. tzfile(5):
+ * "The magic four-byte ASCII sequence "TZif" identifies the file". */
+static bool find_file(const char *name, char *ret_path)
 {
     const char *directory = getenv("TZDIR");
     char path[PATH_MAX];
@@ -33,68 +34,84 @@ static bool has_file(const char *name)
     }
     found = read(fd, magic, sizeof(magic)) == sizeof(magic) && memcmp(magic, "TZif", 4) == 0;
     (void)close(fd);
-    return found;
+    return found && realpath(path, ret_path) != NULL;
 }
 
 /* UTC is right even in a container that has no zone files. */
-static bool is_zone(const char *name)
+static bool is_utc(const char *name)
 {
-    return strcmp(name, "UTC") == 0 || strcmp(name, "Etc/UTC") == 0 || strcmp(name, "GMT") == 0 ||
-           has_file(name);
+    return strcmp(name, "UTC") == 0 || strcmp(name, "Etc/UTC") == 0 || strcmp(name, "GMT") == 0;
 }
 
-/* True if it begins like "CET-1CEST,M3.5.0,M10.5.0/3" or "<+03>-3". */
+/* True if it looks like "CET-1CEST,M3.5.0,M10.5.0/3" or "<+03>-3". Summer time needs its dates,
+ * which each C library would otherwise choose differently. */
 static bool is_rule(const char *text)
 {
     size_t size = text[0] == '<' ? strcspn(text, ">") : strspn(text, LETTERS);
     const char *offset = text + size + (text[size] == '>' ? 1 : 0);
 
     offset += *offset == '+' || *offset == '-' ? 1 : 0;
-    return size >= 3 && *offset >= '0' && *offset <= '9';
+    return size >= 3 && *offset >= '0' && *offset <= '9' &&
+           (offset[strspn(offset, "0123456789:")] == '\0' || strchr(offset, ',') != NULL);
 }
 
-static bool is_valid_variable(const char *value)
+/* True if TZ may have this value although no file has that name. Without /etc/localtime the local
+ * zone is UTC, whether TZ names that file or not. */
+static bool needs_no_file(const char *value)
 {
-    const char *name = value + (value[0] == ':' ? 1 : 0);
-
-    /* Without /etc/localtime the local zone is UTC, whether TZ names that file or not. */
-    return name[0] == '\0' || strcmp(name, "/etc/localtime") == 0 || is_rule(name) || is_zone(name);
+    return value[0] == '\0' || strcmp(value, "/etc/localtime") == 0 || is_rule(value);
 }
 
 static ddblock_status refuse(const char *flag, const char *variable, const char *name,
                              ddblock_error *error)
 {
     char shown[ESCAPED_SIZE];
+    char path[PATH_MAX];
 
     return usage_error(error, "%s: %s names the time zone \"%s\", which is unknown; %s", flag,
                        variable, escape_string(shown, sizeof(shown), name),
-                       has_file("Europe/Berlin") ? "write it like Europe/Berlin or UTC"
-                                                 : "install the package tzdata");
+                       find_file("Europe/Berlin", path) ? "write it like Europe/Berlin or UTC"
+                                                        : "install the package tzdata");
 }
 
+static ddblock_status set_variable(struct zone_visit *visit, const char *value,
+                                   ddblock_error *error)
+{
+    const char *former = getenv("TZ");
+
+    visit->former = former != NULL ? strdup(former) : NULL;
+    if ((former != NULL && visit->former == NULL) || setenv("TZ", value, 1) != 0) {
+        free(visit->former);
+        return status_set(error, DDBLOCK_NO_MEMORY, "out of memory");
+    }
+    visit->changed = true;
+    tzset();
+    return DDBLOCK_OK;
+}
+
+/* The C library gets a zone's path, not its name: musl ignores TZDIR, and takes names such as
+ * EST5EDT and NZ-CHAT for rules (do_tzset in src/time/__tz.c). */
 ddblock_status zone_enter(struct zone_visit *visit, const char *flag, const char *name,
                           ddblock_error *error)
 {
-    const char *local = getenv("TZ");
+    bool is_local = name[0] == '\0';
+    const char *zone = is_local ? getenv("TZ") : name;
+    char path[PATH_MAX];
 
     *visit = (struct zone_visit){0};
-    if (name[0] == '\0' && local != NULL && !is_valid_variable(local)) {
-        return refuse(flag, "TZ", local, error);
+    if (zone == NULL) {
+        tzset();
+        return DDBLOCK_OK;
     }
-    /* A rule is not accepted here: "UTC+2" would be two hours behind UTC. */
-    if (name[0] != '\0' && !is_zone(name)) {
-        return refuse(flag, "CRON_TZ", name, error);
+    zone += is_local && zone[0] == ':' ? 1 : 0;
+    if (find_file(zone, path)) {
+        return set_variable(visit, path, error);
     }
-    if (name[0] != '\0') {
-        visit->former = local != NULL ? strdup(local) : NULL;
-        if ((local != NULL && visit->former == NULL) || setenv("TZ", name, 1) != 0) {
-            free(visit->former);
-            return status_set(error, DDBLOCK_NO_MEMORY, "out of memory");
-        }
-        visit->changed = true;
+    /* CRON_TZ cannot be a rule: "UTC+2" would be two hours behind UTC. */
+    if (is_utc(zone) || (is_local && needs_no_file(zone))) {
+        return set_variable(visit, zone, error);
     }
-    tzset();
-    return DDBLOCK_OK;
+    return refuse(flag, is_local ? "TZ" : "CRON_TZ", zone, error);
 }
 
 bool zone_leave(struct zone_visit *visit)

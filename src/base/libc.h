@@ -116,6 +116,36 @@ static inline int posix_spawn_file_actions_addclosefrom_np(posix_spawn_file_acti
 
 #endif
 
+#ifndef __GLIBC__
+
+/* glibc gives a script without "#!" to the shell (exec(3)), and musl does not
+ * (src/process/execvp.c). Like glibc's, this allocates only on the stack. */
+static inline int libc_execvpe(const char *file, char *const *arguments, char *const *environment)
+{
+    size_t count = 1;
+
+    (void)execvpe(file, arguments, environment);
+    if (errno != ENOEXEC) {
+        return -1;
+    }
+    while (arguments[count] != NULL) {
+        count++;
+    }
+    const char *with_shell[count + 4];
+
+    with_shell[0] = "sh";
+    with_shell[1] = "-c";
+    with_shell[2] = "exec \"$0\" \"$@\"";
+    with_shell[3] = file;
+    memcpy(with_shell + 4, arguments + 1, count * sizeof(*arguments));
+    (void)execve("/bin/sh", (char *const *)with_shell, environment);
+    errno = ENOEXEC;
+    return -1;
+}
+#define execvpe libc_execvpe
+
+#endif
+
 #if defined(__GLIBC__) && __GLIBC_MINOR__ < 28
 
 #define getrandom(...) syscall(SYS_getrandom, __VA_ARGS__)

@@ -33,6 +33,16 @@ teardown() {
     run -0 ddblock run -n "$LOCK" -- true
 }
 
+@test "a script without #! is run by the shell" {
+    # shellcheck disable=SC2016 # for the script
+    echo 'echo "$# $2"; exit 3' >"$BATS_TEST_TMPDIR/plain"
+    chmod +x "$BATS_TEST_TMPDIR/plain"
+    run -3 ddblock run "$LOCK" -- "$BATS_TEST_TMPDIR/plain" a '$b c'
+    [ "$output" = '2 $b c' ]
+    PATH=$BATS_TEST_TMPDIR:$PATH run -3 ddblock run "$LOCK" -- plain
+    [ "$output" = '0 ' ]
+}
+
 @test "exit status: 64 for wrong usage, one sentence, nothing done" {
     local arguments
     for arguments in "" "run" "run build" "run build make" "show" "break" "table" "table drop" \
@@ -235,7 +245,7 @@ is_json_log() {
 @test "exit status: 70 for a fault of the machine, before the command starts" {
     run -70 bash -c 'exec 3>&- 4>&- 5>&- 6>&- 7>&-; ulimit -n 4; exec "$@"' bash "$DDBLOCK" run "${PLACE[@]}" "$LOCK" -- \
         touch "$BATS_TEST_TMPDIR/ran"
-    [[ $output == *"Too many open files" ]]
+    [[ $output == *@(Too many open files|No file descriptors available) ]] # glibc, musl
     [ ! -e "$BATS_TEST_TMPDIR/ran" ]
 }
 

@@ -88,3 +88,16 @@ hold_in_table() {
     run -0 alone --licenses
     [[ $output == *'the ddblock authors'*'Daniel Stenberg'*'Rich Felker'*'Apache License'*'sqlite3/LICENSE.md'* ]]
 }
+
+# musl takes the first three for rules, and ignores TZDIR.
+@test "it reads a schedule in the zone that date(1) uses" {
+    local zone
+    cd "$BATS_TEST_TMPDIR"
+    install -D /usr/share/zoneinfo/Asia/Tokyo zones/Own
+    for zone in EST5EDT W-SU NZ-CHAT Europe/Berlin ':<+03>-3' Own; do
+        [ "$zone" != Own ] || export TZDIR=$PWD/zones
+        TZ=$zone run -0 "$ROOT/ddblock" run --file locks --schedule @yearly "$zone" -- printenv DDBLOCK_SCHEDULED_TIME
+        [ "$output" = "$(TZ=$zone date --iso-8601=seconds --date "${output%%T*}")" ]
+        [[ $output == *-01-01T00:00:00* ]]
+    done
+}
