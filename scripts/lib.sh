@@ -142,6 +142,8 @@ missing_for_release_tests() {
     has_command bats || echo bats
     has_command openssl || echo openssl
     has_command unzip || echo unzip
+    has_command ps || echo procps
+    [ -e /usr/share/zoneinfo/Europe/Berlin ] || echo tzdata
     has_command curl || echo curl
     has_java || echo openjdk-17-jre-headless
 }

@@ -12,6 +12,9 @@
 
 RELEASE=trixie # with the OpenSSL that is maintained longest, and a musl that asks again by TCP
 
+# The protection that CMakeLists.txt gives our own code, for the libraries too: they parse what comes from the network.
+HARDENING=(-D_FORTIFY_SOURCE=2 -fstack-protector-strong -fstack-clash-protection)
+
 # use_target LIBC ARCHITECTURE: sets the variables with which the other functions work. The libraries are installed in
 # $ROOT, and compiled with $ROOT/bin/cc.
 use_target() {
@@ -39,7 +42,7 @@ missing_for_static_libraries() {
     has_command perl || echo perl # for OpenSSL
     has_command tclsh || echo tcl # for SQLite
     [ "$LIBC" != glibc ] || missing_for_python # for Zig
-    [ "$LIBC" != musl ] || has_command "$TRIPLET-gcc" || echo "gcc-$TRIPLET" "libc6-dev-$ARCHITECTURE-cross"
+    [ "$LIBC" != musl ] || has_command "$TRIPLET-gcc" || echo "gcc-${TRIPLET/_/-}" "libc6-dev-$ARCHITECTURE-cross"
 }
 
 # Writes "curl 8.14.1-2, musl 1.2.5-3, …" into the file parts.
@@ -68,7 +71,8 @@ build_musl() {
     local name place
     rm -rf "$ROOT"
     unpack musl
-    AR=$AR RANLIB=$RANLIB CC=$TRIPLET-gcc ./configure --prefix="$ROOT" --disable-shared --enable-wrapper=gcc
+    AR=$AR RANLIB=$RANLIB CC=$TRIPLET-gcc CFLAGS="${HARDENING[*]}" ./configure --prefix="$ROOT" --disable-shared \
+        --enable-wrapper=gcc
     make -j2 install
     ln -s musl-gcc "$ROOT/bin/cc"
     for name in linux asm asm-generic; do
@@ -95,7 +99,7 @@ write_zig_compiler() {
 build_openssl() {
     unpack openssl
     AR=$AR RANLIB=$RANLIB CC=$ROOT/bin/cc ./Configure "linux-$MACHINE" --prefix="$ROOT" --libdir=lib \
-        --openssldir=/etc/ssl no-autoload-config \
+        --openssldir=/etc/ssl "${HARDENING[@]}" no-autoload-config \
         no-shared no-module no-dso no-engine no-legacy no-apps no-docs no-tests no-ui-console \
         no-quic no-dtls no-tls1 no-tls1_1 no-srp no-srtp no-psk no-comp no-cmp no-cms no-ts no-ct no-rfc3779 \
         no-aria no-bf no-camellia no-cast no-des no-idea no-md4 no-mdc2 no-ocb no-rc2 no-rc4 no-rmd160 \
@@ -108,7 +112,7 @@ build_sqlite3() {
     unpack sqlite3
     ./configure --prefix="$ROOT" --disable-tcl --disable-readline
     make sqlite3.c
-    "$ROOT/bin/cc" -O2 -fPIC -DSQLITE_OMIT_LOAD_EXTENSION -DSQLITE_DQS=0 -c sqlite3.c
+    "$ROOT/bin/cc" -O2 -fPIC "${HARDENING[@]}" -DSQLITE_OMIT_LOAD_EXTENSION -DSQLITE_DQS=0 -c sqlite3.c
     "$AR" rcs "$ROOT/lib/libsqlite3.a" sqlite3.o
     cp sqlite3.h "$ROOT/include/"
     grep -v '^Libs.private' sqlite3.pc >"$ROOT/lib/pkgconfig/sqlite3.pc" # those of this system
@@ -140,7 +144,7 @@ END
 build_curl() {
     unpack curl
     with_root cmake -B build -DCMAKE_BUILD_TYPE=Release -DCMAKE_INSTALL_PREFIX="$ROOT" -DCMAKE_INSTALL_LIBDIR=lib \
-        -DCMAKE_POSITION_INDEPENDENT_CODE=ON \
+        -DCMAKE_POSITION_INDEPENDENT_CODE=ON -DCMAKE_C_FLAGS="${HARDENING[*]}" \
         -DHTTP_ONLY=ON -DBUILD_SHARED_LIBS=OFF -DBUILD_CURL_EXE=OFF -DBUILD_TESTING=OFF -DBUILD_LIBCURL_DOCS=OFF \
         -DBUILD_MISC_DOCS=OFF -DENABLE_CURL_MANUAL=OFF -DCURL_CA_BUNDLE=none -DCURL_CA_PATH=none \
         -DCURL_DISABLE_OPENSSL_AUTO_LOAD_CONFIG=ON -DCURL_USE_LIBPSL=OFF -DCURL_USE_LIBSSH2=OFF \
@@ -163,7 +167,14 @@ collect_licenses() {
     install -CDm644 -t "$ROOT/licenses/glibc" "$(zig_directory)/lib/libc/glibc/LICENSES"
 }
 
-# build_static_libraries LIBC ARCHITECTURE: builds them, unless they are there in the versions that Debian has now.
+# Prints what the libraries depend on: the versions that Debian has now, and the way they are built.
+recipe() {
+    cat "$WORK_DIR/parts"
+    echo "${HARDENING[@]}"
+    declare -f "${PACKAGES[@]/#/build_}"
+}
+
+# build_static_libraries LIBC ARCHITECTURE: builds them, unless they are up to date.
 build_static_libraries() {
     local package
     use_target "$@"
@@ -171,12 +182,12 @@ build_static_libraries() {
     install_packages $(missing_for_build; missing_for_static_libraries)
     [ "$LIBC" != glibc ] || write_zig_compiler
     step "Fetching the sources of the libraries for $LIBC" fetch_sources
-    if ! cmp -s "$WORK_DIR/parts" "$ROOT/parts"; then
-        rm -rf "${ROOT:?}"/{lib,include,licenses,parts}
+    if ! recipe | cmp -s - "$ROOT/recipe"; then
+        rm -rf "${ROOT:?}"/{lib,include,licenses,recipe}
         for package in "${PACKAGES[@]}"; do
             step "Building $package for $ARCHITECTURE with $LIBC" "build_$package"
         done
-        cp "$WORK_DIR/parts" "$ROOT/parts"
+        recipe >"$ROOT/recipe"
     fi
     collect_licenses
 }

@@ -26,6 +26,7 @@ takes_a_lock_in_memory() {
 }
 
 @test "the addon needs only glibc 2.17, and neither exports nor imports a name of its libraries" {
+    nm --dynamic --defined-only "$ADDON" | grep napi_register_module_v1
     run ! grep -E 'NEEDED.*(curl|ssl|crypto|sqlite)' <(readelf --dynamic "$ADDON")
     run ! grep -E 'GLIBC_2\.(1[89]|[2-9][0-9])' <(nm --dynamic "$ADDON")
     run ! grep -vE ' (napi_register_module_v1|node_api_module_get_api_version_v1)$' <(nm --dynamic --defined-only "$ADDON")

@@ -33,6 +33,7 @@ install_in_directory() {
 @test "it needs only glibc 2.17, and exports only our names" {
     "$TOOLS/auditwheel" show "$WHEEL" | tr '\n' ' ' | grep -E 'platform +tag: +"manylinux_2_17_'
     install_in_directory
+    nm --dynamic --defined-only function/ddblock/libddblock.so | grep ' ddblock_acquire'
     run ! grep -E 'curl|ssl|crypto|sqlite' <(readelf --dynamic function/ddblock/libddblock.so function/bin/ddblock)
     run ! grep -v ' ddblock_\| DDBLOCK_' <(nm --dynamic --defined-only function/ddblock/libddblock.so)
 }
