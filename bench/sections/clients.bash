@@ -211,11 +211,11 @@ section_held() {
     header_of_clients
     row_of_clients 'CPU of a heartbeat' held-heartbeats 2 µs
     row_of_clients 'resident memory' held-heartbeats 3 MiB
-    row_of_clients 'locks not acquired' held-heartbeats 6 '#'
-    row_of_clients 'locks lost' held-heartbeats 5 '#'
-    printf '\nWith ten times as many locks, ddblock needs %s a heartbeat and %s; %s are not acquired, and %s are lost.\n' \
-        "$(figure held-heartbeats-more-ours 2 µs)" "$(figure held-heartbeats-more-ours 3 MiB)" \
-        "$(figure held-heartbeats-more-ours 6 '#')" "$(figure held-heartbeats-more-ours 5 '#')"
+    printf '\nWith ten times as many locks, ddblock needs %s a heartbeat and %s. ' \
+        "$(figure held-heartbeats-more-ours 2 µs)" "$(figure held-heartbeats-more-ours 3 MiB)"
+    awk '$5 + $6 > 0 { run = FILENAME; sub(/.*-heartbeats-/, "", run); bad = bad sprintf(" %d in the run `%s`.", $5 + $6, run) }
+        END { print bad ? "Locks that were lost or never acquired:" bad : "No client lost a lock, or failed to acquire one." }' \
+        "$DATA"/held-heartbeats-*
 }
 
 # The README's table, from the sections start, cycle and handoff.
