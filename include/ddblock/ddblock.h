@@ -15,7 +15,7 @@
  * lock never expires: if its holder dies, a person must break it (ddblock_break).
  *
  * Global tables without strong consistency, DAX, TTL on the lock items (without
- * forget_ms) and restored backups break these locks; docs/protocol.md explains how.
+ * forget_ms) and restored backups break these locks; see docs/what-breaks-locks.md.
  *
  * Rules for every function here
  *
