@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <poll.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -97,6 +98,18 @@ static _Noreturn void become_command(const struct keeper *keeper, pid_t parent)
     _exit(errno == ENOENT ? EXIT_NOT_FOUND : EXIT_CANNOT_EXECUTE);
 }
 
+/* vfork returns only after the child's exec, except under QEMU's user mode, which makes it a fork
+ * (do_fork in linux-user/syscall.c). */
+static void wait_for_start(const struct shared *shared, pid_t pid)
+{
+    siginfo_t info = {0};
+
+    while (shared->command == 0 &&
+           waitid(P_PID, (id_t)pid, &info, WEXITED | WNOHANG | WNOWAIT) == 0 && info.si_pid == 0) {
+        (void)poll(NULL, 0, 1);
+    }
+}
+
 /* vfork(2) saves a second copy of the page tables. The child writes only to the shared memory. */
 static void start_command(const struct keeper *keeper)
 {
@@ -111,6 +124,7 @@ static void start_command(const struct keeper *keeper)
     if (pid < 0) {
         fail_to_start(keeper->shared);
     }
+    wait_for_start(keeper->shared, pid);
     if (keeper->shared->command <= 0) {
         _exit(EXIT_FAULT);
     }
