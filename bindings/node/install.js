@@ -68,6 +68,7 @@ function install()
         console.error(`ddblock is compiled during installation. Missing: ${list("what", ", ")}.\n` +
             `    Debian, Ubuntu:        apt-get install ${list("debian", " ")}\n` +
             `    Fedora, Amazon Linux:  dnf install ${list("fedora", " ")}\n` +
+            "The package of a release, ddblock-VERSION.tgz, needs none of this with glibc on x86-64 or arm64.\n" +
             "Or install with --ignore-scripts: locks then go through your client of the AWS SDK, with fewer features.");
         return 1;
     }

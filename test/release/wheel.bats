@@ -38,6 +38,15 @@ install_in_directory() {
     run ! grep -v ' ddblock_\| DDBLOCK_' <(nm --dynamic --defined-only function/ddblock/libddblock.so)
 }
 
+@test "the wheel of the other architecture says what is wrong" {
+    local other
+    other=$([ "$(uname -m)" = x86_64 ] && echo aarch64 || echo x86_64)
+    [ -e "${WHEEL//$(uname -m)/$other}" ] || skip "scripts/release has not built it"
+    unzip -q "${WHEEL//$(uname -m)/$other}" -d function
+    PYTHONPATH=function run -1 python3 -c 'import ddblock'
+    [[ $output == *"Is this the wheel for $(uname -m)?" ]]
+}
+
 @test "it carries the licences of what is linked in" {
     install_in_directory
     function/bin/ddblock --licenses | grep -c 'Zig contributors'

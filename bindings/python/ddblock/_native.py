@@ -342,7 +342,14 @@ def _for_freezers() -> None:
 
 
 def _load() -> ctypes.CDLL:
-    library = ctypes.CDLL(os.path.join(os.path.dirname(__file__), "libddblock.so"))
+    path = os.path.join(os.path.dirname(__file__), "libddblock.so")
+    try:
+        library = ctypes.CDLL(path)
+    except OSError as error:
+        # glibc reports a library for another machine as missing.
+        if os.path.exists(path) and str(error).startswith(path):
+            raise OSError(f"{error}. Is this the wheel for {os.uname().machine}?") from None
+        raise
     for name, (result, *parameters) in FUNCTIONS.items():
         function = getattr(library, name)
         function.restype = result
