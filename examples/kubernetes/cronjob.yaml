@@ -37,6 +37,9 @@ spec:
                   value: eu-west-1
                 - name: DDBLOCK_TABLE
                   value: locks
+                # The job survives an outage of half a minute.
+                - name: DDBLOCK_LEASE
+                  value: 1m
               # Exit status 0 if another cluster is running the job: that is not a failure.
               command:
                 - ddblock
