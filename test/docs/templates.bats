@@ -44,17 +44,21 @@ setup() {
         if (files.length !== 4 || used.size !== tool.Statement.length) throw files;' "$ROOT/templates"
 }
 
-@test "the systemd unit is valid, and its command works" {
-    local command
-    if command -v systemd-analyze >/dev/null; then
-        sed 's#/usr/local/bin/#/bin/#; s#/bin/ddblock#/bin/sh#' "$ROOT/examples/systemd/report.service" >report.service
-        run -0 systemd-analyze verify ./report.service
-        [[ $output != *report.service* ]] # unknown fields are reported, and ignored
-    fi
-    command=$(sed -n 's#^ExecStart=/usr/local/bin/##p' "$ROOT/examples/systemd/report.service")
-    command=${command/--table locks/--file locks.db}
-    run -0 bash -c "${command/\/usr\/local\/bin\/report/echo reported}"
-    [ "$output" = reported ]
+@test "the systemd units are valid, and their commands work" {
+    local unit command
+    for unit in report.service nightly.service nightly.timer; do
+        sed 's#/usr/local/bin/#/bin/#; s#/bin/ddblock#/bin/sh#' "$ROOT/examples/systemd/$unit" >"$unit"
+        if command -v systemd-analyze >/dev/null; then
+            run -0 systemd-analyze verify "./$unit"
+            [[ $output != *"$unit"* ]] # unknown fields are reported, and ignored
+        fi
+    done
+    for unit in report.service nightly.service; do
+        command=$(sed -n 's#^ExecStart=/usr/local/bin/##p' "$ROOT/examples/systemd/$unit")
+        command=${command/--table locks/--file locks.db}
+        run -0 bash -c "${command/\/usr\/local\/bin\/report/echo reported}"
+        [ "$output" = reported ]
+    done
 }
 
 @test "the systemd unit keeps restarting while there are no credentials" {
