@@ -211,11 +211,11 @@ section_held() {
     header_of_clients
     row_of_clients 'CPU of a heartbeat' held-heartbeats 2 µs
     row_of_clients 'resident memory' held-heartbeats 3 MiB
-    printf '\nWith ten times as many locks, ddblock needs %s a heartbeat and %s. ' \
-        "$(figure held-heartbeats-more-ours 2 µs)" "$(figure held-heartbeats-more-ours 3 MiB)"
-    awk '$5 + $6 > 0 { run = FILENAME; sub(/.*-heartbeats-/, "", run); bad = bad sprintf(" %d in the run `%s`.", $5 + $6, run) }
-        END { print bad ? "Locks that were lost or never acquired:" bad : "No client lost a lock, or failed to acquire one." }' \
-        "$DATA"/held-heartbeats-*
+    row_of_clients 'locks not acquired' held-heartbeats 6 '#'
+    row_of_clients 'locks lost' held-heartbeats 5 '#'
+    printf '\nWith ten times as many locks, ddblock needs %s a heartbeat and %s. Locks not acquired: %s; lost: %s.\n' \
+        "$(figure held-heartbeats-more-ours 2 µs)" "$(figure held-heartbeats-more-ours 3 MiB)" \
+        "$(figure held-heartbeats-more-ours 6 '#')" "$(figure held-heartbeats-more-ours 5 '#')"
 }
 
 # The README's table, from the sections start, cycle and handoff.
@@ -230,9 +230,9 @@ headlines() {
         row_of_clients 'CPU to acquire and release on an open connection' cycle-cycles 1 µs
     )
     for who in "${clients[@]}"; do
-        cells+=("$(figure "handoff-next-$who" 2 s 1000) (${period[$who]}, $(figure "handoff-next-$who" 5))")
+        cells+=("$(figure "handoff-next-$who" 2 s 1000) (polls every ${period[$who]})")
     done
-    row 'handoff (default poll period, read units a second)' "${cells[@]}"
+    row 'from a release until a waiter has the lock' "${cells[@]}"
     printf '\nOver HTTPS to a stand-in on loopback, not DynamoDB; %s cores, a lease of 10 s. The CPU times are those of the downloads.\nPolling every second, ddblock hands off in %s.\n' \
         "$(nproc)" "$(figure handoff-next-slow 2 s 1000)"
 }
