@@ -42,7 +42,8 @@ missing_for_static_libraries() {
     has_command perl || echo perl # for OpenSSL
     has_command tclsh || echo tcl # for SQLite
     [ "$LIBC" != glibc ] || missing_for_python # for Zig
-    [ "$LIBC" != musl ] || has_command "$TRIPLET-gcc" || echo "gcc-${TRIPLET/_/-}" "libc6-dev-$ARCHITECTURE-cross"
+    [ "$LIBC" = musl ] && [ "$ARCHITECTURE" != "$(dpkg --print-architecture)" ] || return 0 # missing_for_build has that gcc
+    has_command "$TRIPLET-gcc" || echo "gcc-${TRIPLET/_/-}" "libc6-dev-$ARCHITECTURE-cross"
 }
 
 # Writes "curl 8.14.1-2, musl 1.2.5-3, …" into the file parts.

@@ -43,8 +43,8 @@ static bool is_utc(const char *name)
     return strcmp(name, "UTC") == 0 || strcmp(name, "Etc/UTC") == 0 || strcmp(name, "GMT") == 0;
 }
 
-/* True if it looks like "CET-1CEST,M3.5.0,M10.5.0/3" or "<+03>-3". Summer time needs its dates,
- * which each C library would otherwise choose differently. */
+/* True if it looks like "CET-1CEST,M3.5.0,M10.5.0/3" or "<+03>-3". Summer time needs its two
+ * dates, which each C library would otherwise choose differently. */
 static bool is_rule(const char *text)
 {
     size_t size = text[0] == '<' ? strcspn(text, ">") : strspn(text, LETTERS);
@@ -52,7 +52,8 @@ static bool is_rule(const char *text)
 
     offset += *offset == '+' || *offset == '-' ? 1 : 0;
     return size >= 3 && *offset >= '0' && *offset <= '9' &&
-           (offset[strspn(offset, "0123456789:")] == '\0' || strchr(offset, ',') != NULL);
+           (offset[strspn(offset, "0123456789:")] == '\0' ||
+            strchr(offset, ',') != strrchr(offset, ','));
 }
 
 /* True if TZ may have this value although no file has that name. Without /etc/localtime the local

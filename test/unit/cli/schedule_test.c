@@ -123,6 +123,8 @@ TEST_WITH(the_zone_is_that_of_tz_unless_the_expression_has_one, in_utc, NULL)
     expect_due("0 3 * * *", SATURDAY, "2026-12-26T03:00:00+01:00");
     assert_int_equal(setenv("TZ", "CET-1CEST", 1), 0);
     expect_refused("0 3 * * *", "TZ names the time zone \"CET-1CEST\", which is unknown");
+    assert_int_equal(setenv("TZ", "CET-1CEST,M3.5.0", 1), 0);
+    expect_refused("0 3 * * *", "which is unknown");
     assert_int_equal(unsetenv("TZ"), 0);
     expect_due("CRON_TZ=UTC 0 3 * * *", SATURDAY, "2026-12-26T03:00:00+00:00");
     assert_null(getenv("TZ"));
