@@ -233,6 +233,6 @@ headlines() {
         cells+=("$(figure "handoff-next-$who" 2 s 1000) (polls every ${period[$who]})")
     done
     row 'from a release until a waiter has the lock' "${cells[@]}"
-    printf '\nOver HTTPS to a stand-in on loopback, not DynamoDB; %s cores, a lease of 10 s. The CPU times are those of the downloads.\nPolling every second, ddblock hands off in %s.\n' \
-        "$(nproc)" "$(figure handoff-next-slow 2 s 1000)"
+    printf '\nOver HTTPS to a stand-in on loopback, not DynamoDB; %s cores, a lease of 10 s. The CPU times are those of the downloads.\nA waiter of ddblock uses %s read units a second. Polling every second, it uses %s, and has the lock after %s.\n' \
+        "$(nproc)" "$(figure handoff-next-ours 5)" "$(figure handoff-next-slow 5)" "$(figure handoff-next-slow 2 s 1000)"
 }
