@@ -37,6 +37,17 @@ def application(environ, start_response):
 {last}  # in the parent, just before it forks
 """
 
+# A server may lose a signal that comes while it is starting. With these hooks, the master and each
+# worker add a dot to the file "ready" once they have set their signal handlers.
+GUNICORN_HOOKS = """
+def when_ready(_):
+    with open("ready", "a") as ready:
+        ready.write(".")
+
+post_worker_init = when_ready
+"""
+UWSGI_HOOKS = ["--hook-master-start", "append:ready .", "--hook-accepting", "append:ready ."]
+
 Serve = Callable[..., list[str]]
 
 
@@ -56,16 +67,21 @@ def serve(start: Callable[..., Program], servers: list[Program], tmp_path: Path)
 
     def serve(server: str, opening: str, last: str) -> list[str]:
         (tmp_path / "app.py").write_text(APPLICATION.format(opening=opening, last=last))
+        (tmp_path / "gunicorn.conf.py").write_text(GUNICORN_HOOKS)
+        ready = tmp_path / "ready"
+        ready.touch()
         program, *options = server.split()
+        workers = 2 if program == "gunicorn" else 3
         with socket.create_server(("127.0.0.1", 0)) as listener:
             url, fd = f"http://127.0.0.1:{listener.getsockname()[1]}", listener.fileno()
             if program == "gunicorn":
-                common = f"--preload --workers 2 --no-control-socket --bind fd://{fd} app"
+                common = f"--preload --workers {workers} --no-control-socket --bind fd://{fd} app"
                 command = ["-m", "gunicorn", *options, *common.split()]
             else:
-                common = f"--processes 3 --http-socket fd://{fd} --module app --die-on-term"
-                command = ["-c", UWSGI, *options, *common.split(), "--need-app"]
+                common = f"--processes {workers} --http-socket fd://{fd} --module app --die-on-term"
+                command = ["-c", UWSGI, *options, *common.split(), "--need-app", *UWSGI_HOOKS]
             servers.append(start(sys.executable, *command, pass_fds=[fd]))
+        eventually(lambda: len(ready.read_text()) > workers or servers[-1].poll() is not None)
 
         def get(_: int) -> str:
             with urllib.request.urlopen(url, timeout=PATIENCE) as response:
