@@ -7,6 +7,7 @@
 #include <linux/futex.h>
 #include <poll.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -236,6 +237,20 @@ static void *run_relay(void *argument)
     return NULL;
 }
 
+/* The thread blocks all signals, so that they go to the program's threads. */
+static int start_relay(struct relay *relay)
+{
+    sigset_t all;
+    sigset_t before;
+    int problem;
+
+    (void)sigfillset(&all);
+    (void)pthread_sigmask(SIG_SETMASK, &all, &before);
+    problem = pthread_create(&relay->thread, NULL, run_relay, relay);
+    (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
+    return problem;
+}
+
 static void relay_free(struct relay *relay)
 {
     if (relay->epoll_fd >= 0) {
@@ -267,7 +282,7 @@ int ddblock_python_relay_open(ddblock_client *client, atomic_uint *work, struct 
                epoll_ctl(relay->epoll_fd, EPOLL_CTL_ADD, relay->stop_fd, &readable) != 0) {
         problem = errno;
     } else {
-        problem = pthread_create(&relay->thread, NULL, run_relay, relay);
+        problem = start_relay(relay);
     }
     if (problem != 0) {
         relay_free(relay);

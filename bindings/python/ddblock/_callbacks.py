@@ -13,6 +13,7 @@ import threading
 from contextlib import suppress
 from typing import Callable
 
+from . import _uwsgi
 from ._futex import Futex, until
 from ._loops import Asyncio, Function, Hub, current_hub, hub_class
 from ._threads import Call, start_named_thread
@@ -91,10 +92,14 @@ def call_and_report(function: Function) -> None:
 
 
 def _start_real_thread(name: str, function: Function) -> None:
+    def call() -> None:
+        _uwsgi.unblock_stop_signals()
+        function()
+
     if hub_class() is None:
-        start_named_thread(name, function)
+        start_named_thread(name, call)
     else:
-        Call(lambda: call_and_report(function)).start()
+        Call(lambda: call_and_report(call)).start()
 
 
 def _start_greenlet(name: str, function: Function) -> None:

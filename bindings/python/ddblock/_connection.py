@@ -12,7 +12,6 @@ from __future__ import annotations
 import atexit
 import functools
 import os
-import sys
 import threading
 from _thread import RLock
 from collections.abc import Hashable
@@ -20,6 +19,7 @@ from ctypes import addressof, c_void_p
 from typing import Any, Callable, Protocol
 
 from . import _native as native
+from . import _uwsgi
 from ._aws import SessionCredentials
 from ._callbacks import call_and_report
 from ._errors import call, check_errno, error_of
@@ -56,17 +56,6 @@ class Member(Protocol):
     def free(self) -> object: ...
 
 
-def _is_uwsgi_master() -> bool:
-    """Whether this is the process of uWSGI that imports the application and then forks.
-
-    uWSGI does not call Python's fork hooks.
-    """
-    uwsgi = sys.modules.get("uwsgi")
-    if uwsgi is None or not hasattr(uwsgi, "worker_id"):
-        return False
-    return uwsgi.worker_id() == 0 and uwsgi.masterpid() in (0, os.getpid())
-
-
 class Connection:
     def __init__(
         self, open_store: Opener, client_fields: Fields, session: Any, is_file: bool
@@ -92,7 +81,7 @@ class Connection:
         self.has_worker = False
         self._credentials = SessionCredentials(session)
         self._calls: list[Call[Any]] = []
-        self._in_uwsgi_master = _is_uwsgi_master()
+        self._in_uwsgi_master = _uwsgi.is_master()
         self.log = Log()
         try:
             if not self._in_uwsgi_master:
@@ -215,6 +204,7 @@ class Connection:
             work = self.worker.next_work(_POLL_PERIOD_MS if self.polls else -1)
             if work & native.WORK_STOP:
                 break
+            _uwsgi.block_stop_signals()
             call_and_report(functools.partial(self._dispatch, work))
         self._close()
 

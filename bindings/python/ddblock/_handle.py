@@ -8,6 +8,7 @@ from _thread import RLock
 from typing import Any, Callable
 
 from . import _native as native
+from . import _uwsgi
 from ._callbacks import Starter, call_and_report
 from ._connection import Connection, stop_if_exiting
 from ._errors import Error, error_of, message_of
@@ -76,6 +77,7 @@ class Handle:
         try:
             start("ddblock on_lost", on_lost)
         except RuntimeError:  # there are too many threads, or Python is exiting
+            _uwsgi.unblock_stop_signals()
             call_and_report(on_lost)
 
     def enter(self, block_owner: object, slots: int) -> None:

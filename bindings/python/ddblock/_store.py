@@ -11,7 +11,7 @@ from collections.abc import Iterable
 from contextlib import closing
 from typing import TYPE_CHECKING, Any, Callable, Literal, overload
 
-from . import _aws, _options
+from . import _aws, _options, _uwsgi
 from . import _native as native
 from ._connection import Connection, Opener, connecting, stop_if_exiting
 from ._decorator import refuse_bare_use
@@ -67,7 +67,7 @@ def memory(**options: Unpack[ClientOptions]) -> Store:
 
 
 def _remedy_for_fork() -> str:
-    if "uwsgi" in sys.modules:
+    if _uwsgi.is_running():
         return "release them while the application is imported, or give uWSGI the option lazy-apps"
     if "gunicorn.arbiter" in sys.modules:
         return "release them while the application is imported, or run gunicorn without --preload"

@@ -145,6 +145,35 @@ def test_the_remedy_for_uwsgi_works(serve: Serve) -> None:
     assert sorted(map(int, tokens)) == list(range(1, 13))
 
 
+def test_uwsgis_stop_signals_are_left_to_the_main_thread(serve: Serve, opening: str) -> None:
+    """A worker that gets one on another thread hangs until uWSGI kills it."""
+    last = """
+import os, queue, signal, threading
+handled = queue.SimpleQueue()
+def note(record):
+    if "probe" in record.getMessage():
+        handled.put((threading.get_native_id(), signal.pthread_sigmask(signal.SIG_BLOCK, [])))
+logging.getLogger("ddblock").addFilter(note)
+
+def blocked_while_logging(name):
+    locks.lock(f"probe {name} {os.getpid()}").acquire()
+    thread, blocked = handled.get()
+    while os.path.exists(f"/proc/self/task/{thread}"):
+        time.sleep(0.001)
+    return blocked
+
+assert not blocked_while_logging("first")  # or a callback could not raise them
+for stop in signal.SIGHUP, signal.SIGINT, signal.SIGTERM:
+    signal.pthread_sigmask(signal.SIG_BLOCK, [stop])  # as if the main thread were slow to take it
+    os.kill(os.getpid(), stop)
+    blocked_while_logging(stop)
+    assert signal.sigtimedwait([stop], 0)
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, [stop])
+"""
+    *tokens, _ = serve("uwsgi --master --lazy-apps", opening, last)
+    assert sorted(map(int, tokens)) == list(range(1, 13))
+
+
 TASKS = """
 import celery
 folders = dict.fromkeys(["data_folder_in", "data_folder_out", "control_folder"], "broker")
