@@ -168,12 +168,16 @@ add_test(NAME sim_programs
          COMMAND ${PROJECT_SOURCE_DIR}/build/release/ddblock-sim --programs --seeds 5000)
 add_test(NAME sim_mutants COMMAND ${PROJECT_SOURCE_DIR}/scripts/mutants --built)
 
-# The model: that its moves are those of the code, and, where Spin is installed, that it holds. The
-# search takes what the other tests, which mostly wait, leave of the processors.
+# The model search and the linters take what the other tests, which mostly wait, leave of the processors.
+# They use much memory, and are faster if malloc asks for transparent huge pages (the GNU C Library's
+# manual, "Memory Allocation Tunables").
+set(in_background env GLIBC_TUNABLES=glibc.malloc.hugetlb=1 nice -n 10)
+
+# The model: that its moves are those of the code, and, where Spin is installed, that it holds.
 add_test(NAME model_moves COMMAND ${PROJECT_SOURCE_DIR}/scripts/model --moves)
 find_program(SPIN spin)
 if(SPIN)
-    add_test(NAME model_checked COMMAND nice -n 10 ${PROJECT_SOURCE_DIR}/scripts/model)
+    add_test(NAME model_checked COMMAND ${in_background} ${PROJECT_SOURCE_DIR}/scripts/model)
     set_tests_properties(model_checked PROPERTIES LABELS model)
 endif()
 set_tests_properties(model_moves PROPERTIES LABELS model)
@@ -195,7 +199,6 @@ endforeach()
 add_test(NAME layering_exports
          COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/unit/layering.sh exports $<TARGET_FILE:ddblock>)
 
-# The linters take what the other tests leave of the processors, as the model search does.
-add_test(NAME lint COMMAND nice -n 10 ${PROJECT_SOURCE_DIR}/scripts/lint)
+add_test(NAME lint COMMAND ${in_background} ${PROJECT_SOURCE_DIR}/scripts/lint)
 
 apply_test_durations()
