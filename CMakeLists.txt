@@ -54,6 +54,13 @@ if(DDBLOCK_SANITIZE)
     add_compile_options(-fsanitize=${DDBLOCK_SANITIZE} -fno-omit-frame-pointer
                         -fno-sanitize-recover=all)
     add_link_options(-fsanitize=${DDBLOCK_SANITIZE})
+    # These builds link hundreds of large test programs, which gold does in half the time. With clang's
+    # AddressSanitizer it would print hundreds of warnings.
+    include(CheckLinkerFlag)
+    check_linker_flag(C -fuse-ld=gold DDBLOCK_HAS_GOLD)
+    if(DDBLOCK_HAS_GOLD AND CMAKE_C_COMPILER_ID STREQUAL "GNU")
+        add_link_options(-fuse-ld=gold)
+    endif()
 endif()
 
 if(NOT PROJECT_IS_TOP_LEVEL)
