@@ -22,7 +22,12 @@ foreach(name clock_gettime random_fill thread_start pthread_join pthread_cond_wa
     target_link_options(ddblock_sim_product INTERFACE -Wl,--wrap=${name})
 endforeach()
 
-add_executable(ddblock_sim main.c $<TARGET_OBJECTS:ddblock_sim_objects>)
+# main.c is compiled once, for the simulator and for all of its mutants.
+add_library(ddblock_sim_main OBJECT main.c)
+target_link_libraries(ddblock_sim_main PRIVATE ddblock_sim_product)
+set(simulator $<TARGET_OBJECTS:ddblock_sim_main> $<TARGET_OBJECTS:ddblock_sim_objects>)
+
+add_executable(ddblock_sim ${simulator})
 target_link_libraries(ddblock_sim PRIVATE ddblock_sim_product)
 set_target_properties(ddblock_sim PROPERTIES OUTPUT_NAME ddblock-sim
                                              RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
@@ -44,8 +49,7 @@ foreach(mutant ${mutants})
     add_custom_command(OUTPUT ${patched}
                        COMMAND ${mutate} patch ${list} ${name} ${PROJECT_SOURCE_DIR} ${patched}
                        DEPENDS ${mutate} ${list} ${PROJECT_SOURCE_DIR}/${file} VERBATIM)
-    add_executable(mutant_${name} EXCLUDE_FROM_ALL main.c $<TARGET_OBJECTS:ddblock_sim_objects>
-                                                   ${patched})
+    add_executable(mutant_${name} EXCLUDE_FROM_ALL ${simulator} ${patched})
     target_compile_options(mutant_${name} PRIVATE -w) # planted bugs need not be neat
     target_link_libraries(mutant_${name} PRIVATE ddblock_sim_product)
     set_target_properties(mutant_${name} PROPERTIES
