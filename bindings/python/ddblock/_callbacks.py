@@ -92,10 +92,7 @@ def call_and_report(function: Function) -> None:
 
 
 def _start_real_thread(name: str, function: Function) -> None:
-    def call() -> None:
-        _uwsgi.unblock_stop_signals()
-        function()
-
+    call = _uwsgi.with_program_signals(function)
     if hub_class() is None:
         start_named_thread(name, call)
     else:

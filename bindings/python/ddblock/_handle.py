@@ -77,8 +77,7 @@ class Handle:
         try:
             start("ddblock on_lost", on_lost)
         except RuntimeError:  # there are too many threads, or Python is exiting
-            _uwsgi.unblock_stop_signals()
-            call_and_report(on_lost)
+            call_and_report(_uwsgi.with_program_signals(on_lost))
 
     def enter(self, block_owner: object, slots: int) -> None:
         """Notes that a thread, task or generator is in a `with` block of this lock."""

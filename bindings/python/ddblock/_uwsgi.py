@@ -5,13 +5,18 @@ from __future__ import annotations
 import os
 import signal
 import sys
+from contextvars import ContextVar
+from typing import Callable
 
 # uWSGI's handlers for these signals shut Python down on whichever thread receives them: see
 # end_me() and gracefully_kill() in its core/uwsgi.c, and uwsgi_python_atexit() in
 # plugins/python/python_plugin.c. On any thread but the main one, that waits forever for the main
-# thread. The kernel prefers the main thread, but until that has run, a thread that starts or
-# unblocks the signal takes it.
-_STOP_SIGNALS = {signal.SIGHUP, signal.SIGINT, signal.SIGTERM}
+# thread. The kernel prefers the main thread, but until the main thread has handled the signal, any
+# thread that starts or unblocks it may take it.
+_STOP_SIGNALS = frozenset({signal.SIGHUP, signal.SIGINT, signal.SIGTERM})
+
+# Those of them that only block_stop_signals() has blocked in this thread.
+_blocked_by_us: ContextVar[frozenset[int]] = ContextVar("blocked_by_us", default=frozenset())
 
 
 def is_running() -> bool:
@@ -32,13 +37,21 @@ def is_master() -> bool:
 def block_stop_signals() -> None:
     """Keeps uWSGI's stop signals from the calling thread, and from the threads that it starts."""
     if is_running():
-        signal.pthread_sigmask(signal.SIG_BLOCK, _STOP_SIGNALS)
+        before = signal.pthread_sigmask(signal.SIG_BLOCK, _STOP_SIGNALS)
+        _blocked_by_us.set(_blocked_by_us.get() | (_STOP_SIGNALS - before))
 
 
-def unblock_stop_signals() -> None:
-    """Lets a callback raise those signals, and start processes that obey them.
+def with_program_signals(callback: Callable[[], object]) -> Callable[[], object]:
+    """Wraps a callback so that it undoes this thread's block_stop_signals() where it runs.
 
-    They stay blocked if one is on its way to the main thread.
+    A process that the callback starts would otherwise ignore those signals. They stay blocked if
+    one is on its way to the main thread.
     """
-    if is_running() and not signal.sigpending() & _STOP_SIGNALS:
-        signal.pthread_sigmask(signal.SIG_UNBLOCK, _STOP_SIGNALS)
+    blocked = _blocked_by_us.get()
+
+    def call() -> None:
+        if not signal.sigpending() & blocked:
+            signal.pthread_sigmask(signal.SIG_UNBLOCK, blocked)
+        callback()
+
+    return call if blocked else callback

@@ -162,8 +162,10 @@ def blocked_while_logging(name):
         time.sleep(0.001)
     return blocked
 
-assert not blocked_while_logging("first")  # or a callback could not raise them
-for stop in signal.SIGHUP, signal.SIGINT, signal.SIGTERM:
+# A callback has the mask of the thread that opened the store, and passes it on to its processes.
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGINT])
+assert blocked_while_logging("first") == {signal.SIGINT}
+for stop in signal.SIGHUP, signal.SIGTERM, signal.SIGINT:
     signal.pthread_sigmask(signal.SIG_BLOCK, [stop])  # as if the main thread were slow to take it
     os.kill(os.getpid(), stop)
     blocked_while_logging(stop)
