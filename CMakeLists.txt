@@ -58,7 +58,7 @@ if(DDBLOCK_SANITIZE)
     # AddressSanitizer it would print hundreds of warnings.
     include(CheckLinkerFlag)
     check_linker_flag(C -fuse-ld=gold DDBLOCK_HAS_GOLD)
-    if(DDBLOCK_HAS_GOLD AND CMAKE_C_COMPILER_ID STREQUAL "GNU")
+    if(PROJECT_IS_TOP_LEVEL AND DDBLOCK_HAS_GOLD AND CMAKE_C_COMPILER_ID STREQUAL "GNU")
         add_link_options(-fuse-ld=gold)
     endif()
 endif()
