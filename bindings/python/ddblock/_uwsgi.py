@@ -8,8 +8,8 @@ import sys
 from contextvars import ContextVar
 from typing import Callable
 
-# uWSGI's handlers for these signals shut Python down on whichever thread receives them: see
-# end_me() and gracefully_kill() in its core/uwsgi.c, and uwsgi_python_atexit() in
+# Between requests, uWSGI's handlers for these signals shut Python down on whichever thread receives
+# them: see end_me() and gracefully_kill() in its core/uwsgi.c, and uwsgi_python_atexit() in
 # plugins/python/python_plugin.c. On any thread but the main one, that waits forever for the main
 # thread. The kernel prefers the main thread, but until the main thread has handled the signal, any
 # thread that starts or unblocks it may take it.
