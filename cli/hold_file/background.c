@@ -182,6 +182,7 @@ int background_start(struct held_lock *held, int log_fd, uint64_t *ret_token, in
     pid_t parent = getpid();
     int fds[2] = {-1, -1};
     int status = 0;
+    bool reaped;
     pid_t pid;
 
     if (events_open(&events, &error) != DDBLOCK_OK) {
@@ -202,9 +203,14 @@ int background_start(struct held_lock *held, int log_fd, uint64_t *ret_token, in
         *ret_fd = fds[0];
         return EXIT_DONE;
     }
-    events_close(&events);
     (void)close(fds[0]);
-    if (waitpid(pid, &status, 0) != pid) {
+    reaped = waitpid(pid, &status, 0) == pid;
+    while (events_take(&events) != 0) {
+        /* ^C may have ended the background process before this one saw it. Taking the signal lets
+         * events_die_of_ctrl_c know of it. */
+    }
+    events_close(&events);
+    if (!reaped) {
         return EXIT_FAULT;
     }
     return WIFSIGNALED(status) ? EXIT_SIGNAL + WTERMSIG(status) : WEXITSTATUS(status);

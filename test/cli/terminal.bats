@@ -192,6 +192,24 @@ interrupt() {
     run -0 "$DDBLOCK" release --hold-file "$BATS_TEST_TMPDIR/hold"
 }
 
+@test "^C ends a script that waits in acquire, even if the background process ends first" {
+    local acquire pid child
+    acquire="$(printf '%q ' "$DDBLOCK" acquire --hold-file "$BATS_TEST_TMPDIR/hold" "${PLACE[@]}")"
+    echo "(echo \$BASHPID >$BATS_TEST_TMPDIR/pid; exec $acquire $LOCK); echo went on" >"$BATS_TEST_TMPDIR/script"
+    start_holder
+    type_line "bash $BATS_TEST_TMPDIR/script; echo went on"
+    wait_for "^waiting for"
+    pid=$(cat "$BATS_TEST_TMPDIR/pid")
+    child=$(pgrep -P "$pid")
+    kill -STOP "$pid"
+    wait_until grep -q '^State:.T' "/proc/$pid/status"
+    press C-c
+    wait_until grep -q '^State:.Z' "/proc/$child/status"
+    kill -CONT "$pid"
+    wait_for 'ready>$'
+    run ! screen_has "^\(\^C\)\?went on"
+}
+
 @test "a pager after the command keeps the terminal" {
     type_line "r $LOCK -- seq 5 | sh -c 'wc -l; read x </dev/tty; echo pager=\$x'; echo status=\${PIPESTATUS[0]}"
     wait_for "^5$"
