@@ -76,7 +76,7 @@ extern "C" {
 #endif
 
 /* The version of the library, as "MAJOR.MINOR.PATCH". */
-#define DDBLOCK_VERSION "0.4.0"
+#define DDBLOCK_VERSION "0.5.0"
 
 /* Returns the version of the running library; compare it to DDBLOCK_VERSION. */
 DDBLOCK_API const char *ddblock_version(void);

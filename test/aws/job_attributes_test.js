@@ -67,7 +67,7 @@ test("a job with a schedule fits one write unit as well", options, async t =>
     for (let i = 1; i <= 9; i++) /* a run that fails can be repeated at once */
     {
         await ddblock(`run ${schedule("CRON_TZ=America/New_York 0 3 * * 1-5")} --overdue-after 2h ` +
-            "--owner ddblock@0.4.0_deploy@ip-10-20-130-240.ec2.internal[123456] nightly-report -- false");
+            "--owner ddblock@0.5.0_deploy@ip-10-20-130-240.ec2.internal[123456] nightly-report -- false");
     }
     t.diagnostic(`sizes of the item: ${sizes}`);
     assert.equal(sizes.length, 18);
