@@ -38,9 +38,10 @@ examples_run() {
     [ "$(node first.mjs)" = 'token 1' ]
 }
 
-@test "from a packed file" {
+@test "from a clone, as install.md says" {
+    grep -qxF '$ npm pack ../ddblock' "$ROOT/docs/install.md"
     npm pack --silent "$ROOT"
-    install_from "./$(ls ddblock-*.tgz)"
+    install_from "$(sed -n 's/^\$ npm install \(\.\/ddblock-.*\)/\1/p' "$ROOT/docs/install.md")"
     examples_run
 }
 

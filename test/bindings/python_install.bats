@@ -3,11 +3,15 @@
 
 load python
 
-@test "pip install git+URL" {
+# "pip install git+URL" takes the same two steps.
+@test "from a clone, as install.md says" {
     python_setup
     git -C "$PROJECT" rev-parse HEAD || skip 'no checkout of git'
     python3 -m venv venv
-    venv/bin/pip install "git+file://$PROJECT@$(git -C "$PROJECT" rev-parse HEAD)"
+    git clone --quiet "$PROJECT" clone
+    grep -qxF '$ pip install .' "$PROJECT/docs/install.md"
+    (cd clone && ../venv/bin/pip install .)
+    rm -rf clone
     examples_run venv/bin
     venv/bin/pip show --files ddblock >files
     grep -q 'ddblock/py.typed' files

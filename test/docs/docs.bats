@@ -15,16 +15,16 @@ setup() {
     chmod +x bin/make
 }
 
-@test "README: the first command" {
+@test "README: a table and a first lock" {
     use_dynamodb
-    ddblock table create locks
     block README.md 'nightly-build' >text
     [ "$(session <text)" = "$(cat text; echo 'made all')" ]
 }
 
-@test "README: the download is that of install.md, which the release's tests run" {
-    diff <(block README.md curl | sed 's/^\$ sudo /# /') <(block docs/install.md curl)
-    block README.md curl | grep -q releases/download
+@test "README: it installs and compiles with the lines of install.md, which other tests run" {
+    diff <(block README.md 'sudo cmake' | sed 's/^\$ sudo /# /') <(block docs/install.md 'apt-get install gcc' | tail -n 1)
+    diff <(block README.md 'pkg-config --cflags') <(block docs/install.md 'pkg-config --cflags')
+    [ -n "$(block README.md 'pkg-config --cflags')" ]
 }
 
 @test "table.md: the commands print what it shows" {
@@ -86,7 +86,7 @@ setup() {
     block README.md 'ddblock_acquire' c >program.c
     ln -s "$ROOT/build" build
     block docs/install.md '-Lbuild' >commands
-    sed 's/cc -std=c17/g++ -std=c++17/' commands >>commands.cc
+    sed 's/ cc / g++ -std=c++17 /' commands >>commands.cc
     [ "$(cat commands commands.cc | grep -c '^\$ ')" -eq 4 ]
     ddblock table create locks
     local line token=0
@@ -98,22 +98,6 @@ setup() {
     done < <(cat commands commands.cc)
     run -1 env -u AWS_REGION -u AWS_ENDPOINT_URL_DYNAMODB ./program
     [[ $output == "no region: "* ]]
-}
-
-@test "README: the C++ program" {
-    [ -e "$ROOT/build/release/src/libddblock.a" ] ||
-        skip 'there is no release build: cmake --preset release'
-    use_dynamodb
-    block README.md 'client.acquire_within' cpp >program.cpp
-    ddblock table create locks
-    # shellcheck disable=SC2046
-    g++ -std=c++17 -Wall -Wextra -Wpedantic -Werror -Iinclude program.cpp \
-        "$ROOT/build/release/src/libddblock.a" \
-        $(pkg-config --libs sqlite3) -pthread -o program
-    run -0 ./program
-    [ "$output" = $'step 1, token 1\nstep 2, token 1\nstep 3, token 1' ]
-    run -0 ddblock show --table locks backup
-    [[ $output == *'free (released)'* ]]
 }
 
 @test "ddblock acquire --help: the example works" {

@@ -105,6 +105,20 @@ documented() {
     ldd ./program | grep -q libddblock.so.0
 }
 
+@test "without root, as install.md says: the shell, pkg-config and a program find the files" {
+    cd "$BATS_TEST_TMPDIR"
+    mkdir build home
+    ln -s "$BUILD" build/release
+    cp "$ROOT/examples/first_lock.c" program.c
+    sed -n '/^### Without root/,/^### Python/s/^\$ //p; s/^\$ \(cc .*pkg-config.*\)/\1/p' "$ROOT/docs/install.md" >commands
+    echo './program locks.db deploy && command -v ddblock' >>commands
+    cp "$BUILD/install_manifest.txt" manifest # the test of uninstalling needs it
+    run env -u PKG_CONFIG_PATH -u LD_LIBRARY_PATH HOME="$PWD/home" bash -e commands
+    cp manifest "$BUILD/install_manifest.txt"
+    [ "$status" -eq 0 ]
+    [[ $output == *'step 3, token 1'*"$PWD/home/.local/bin/ddblock" ]]
+}
+
 # both_ways NAME ARGUMENT…: compiles with the shared library, and with the static one.
 both_ways() {
     local name=$1
