@@ -1,8 +1,9 @@
 # chart.awk - draws the README's table of figures as SVG: a panel for each row, a bar for each client.
+# The lines of text below the table, which give the conditions, stand below the panels.
 # It has its own background, which is light or dark as the reader prefers.
 BEGIN {
     FS = " *[|] *"
-    WIDTH = 420; NAME = 110; BAR = 210; LINE = 22; MARGIN = 10
+    WIDTH = 420; NAME = 155; BAR = 165; LINE = 22; MARGIN = 10
 }
 
 function text(x, y, class, words) {
@@ -15,19 +16,21 @@ function number(cell) {
     return cell + 0
 }
 
-function without_remark(cell) {
-    sub(/ \(.*/, "", cell)
-    return cell
+function is_ours(client) {
+    return cells[1, client] ~ /^ddblock/
 }
 
 # The figure for which a bar has its full length. The contest between ddblock and the best other client must be
 # visible, so if the largest figure would dwarf both, it is twice the larger of the two.
 function scale(row,    client, figure, most, best, contest) {
-    most = contest = number(cells[row, 1])
-    for (client = 2; client <= clients; client++) {
+    for (client = 1; client <= clients; client++) {
         figure = number(cells[row, client])
         most = figure > most ? figure : most
-        best = client == 2 || figure < best ? figure : best
+        if (is_ours(client)) {
+            contest = figure > contest ? figure : contest
+        } else {
+            best = best == "" || figure < best ? figure : best
+        }
     }
     contest = best > contest ? best : contest
     return contest > 0 && most > 3 * contest ? 2 * contest : most
@@ -39,12 +42,12 @@ function bar(x, y, width, colour) {
 
 # A bar that is too long for the scale ends in three pieces.
 function panel(row, x, y,    client, full, width, colour, piece) {
-    text(x, y, "title", without_remark(cells[row, 0]))
+    text(x, y, "title", cells[row, 0])
     full = scale(row)
     for (client = 1; client <= clients; client++) {
         y += LINE
-        width = 1 + (full > 0 ? BAR * number(cells[row, client]) / full : 0)
-        colour = client == 1 ? "#2f6fd0" : "#6f7b87"
+        width = (cells[row, client] ~ /^[0-9]/) + (full > 0 ? BAR * number(cells[row, client]) / full : 0)
+        colour = is_ours(client) ? "#2f6fd0" : "#6f7b87"
         text(x, y, "name", cells[1, client])
         bar(x + NAME, y, width > BAR + 1 ? BAR : width, colour)
         if (width > BAR + 1) {
@@ -53,7 +56,7 @@ function panel(row, x, y,    client, full, width, colour, piece) {
             }
             width = BAR + 19
         }
-        text(x + NAME + width + 6, y, "figure", without_remark(cells[row, client]))
+        text(x + NAME + width + 6, y, "figure", cells[row, client])
     }
 }
 
@@ -66,9 +69,14 @@ function panel(row, x, y,    client, full, width, colour, piece) {
     }
 }
 
+/^[A-Za-z]/ {
+    note[++notes] = $0
+}
+
 END {
+    note[++notes] = "Shorter is better. A bar that ends in pieces is cut short."
     step = LINE * (clients + 2)
-    height = step * int(rows / 2) + LINE / 2 + 2 * MARGIN
+    height = step * int(rows / 2) + LINE * notes + 2 * MARGIN
     printf "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\" viewBox=\"0 0 %d %d\" role=\"img\">\n",
         2 * (WIDTH + MARGIN), height, 2 * (WIDTH + MARGIN), height
     print "<title>ddblock beside other lock clients; shorter is better</title>"
@@ -78,6 +86,8 @@ END {
     for (row = 2; row <= rows; row++) {
         panel(row, MARGIN + WIDTH * (row % 2), MARGIN + 16 + step * int((row - 2) / 2))
     }
-    text(MARGIN, height - MARGIN - 6, "note", "Shorter is better. A bar that ends in pieces is cut short.")
+    for (line = 1; line <= notes; line++) {
+        text(MARGIN, height - MARGIN - 6 - LINE * (notes - line), "note", note[line])
+    }
     print "</svg>"
 }

@@ -218,21 +218,26 @@ section_held() {
         "$(figure held-heartbeats-more-ours 6 '#')" "$(figure held-heartbeats-more-ours 5 '#')"
 }
 
-# The README's table, from the sections start, cycle and handoff.
+# The README's table, from the sections start, cycle and handoff. The chart also shows the lines below the table.
 headlines() {
-    local who cells=()
-    local -A period=([ours]='250 ms' [npm]='10 s' [java]='1 s' [go]='1 s')
-    header_of_clients
-    (
-        clients[0]=${released[0]-ours}
-        row_of_clients 'requests to acquire and release' cycle-cycles 3 '#'
-        row_of_clients 'CPU of a whole process that takes one lock' start 2 ms
-        row_of_clients 'CPU to acquire and release on an open connection' cycle-cycles 1 µs
-    )
+    local who cells=() clients=("${released[@]}" "${clients[@]}")
+    header_of_clients | sed 's/| ddblock |/| ddblock, from source |/'
+    row_of_clients 'requests to acquire and release' cycle-cycles 3 '#'
+    row_of_clients 'CPU of a whole process that takes one lock' start 2 ms
+    row_of_clients 'CPU to acquire and release on an open connection' cycle-cycles 1 µs
     for who in "${clients[@]}"; do
-        cells+=("$(figure "handoff-next-$who" 2 s 1000) (polls every ${period[$who]})")
+        if [ "$who" = released ]; then
+            cells+=('not measured')
+        else
+            cells+=("$(figure "handoff-next-$who" 2 s 1000)")
+        fi
     done
     row 'from a release until a waiter has the lock' "${cells[@]}"
-    printf '\nOver HTTPS to a stand-in on loopback, not DynamoDB; %s cores, a lease of 10 s. The CPU times are those of the downloads.\nA waiter of ddblock uses %s read units a second. Polling every second, it uses %s, and has the lock after %s.\n' \
-        "$(nproc)" "$(figure handoff-next-ours 5)" "$(figure handoff-next-slow 5)" "$(figure handoff-next-slow 2 s 1000)"
+    cat <<END
+
+Measured over HTTPS to a stand-in on loopback, not DynamoDB, on $(nproc) cores and with a lease of 10 s.
+ddblock's waiter polls every 250 ms, those for Java and Go every second, and that for Node.js every 10 s.
+ddblock uses $(figure handoff-next-ours 5) read units a second. Polling every second, it uses $(figure handoff-next-slow 5), \
+and has the lock after $(figure handoff-next-slow 2 s 1000).
+END
 }

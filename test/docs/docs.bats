@@ -76,7 +76,9 @@ setup() {
 @test "README: the chart shows the figures of the table" {
     sed -n '/bench headlines begin/,/bench headlines end/p' "$ROOT/README.md" | awk -f "$ROOT/bench/chart.awk" >chart
     diff chart "$ROOT/docs/figures.svg"
-    [ "$(grep -c '<rect' chart)" -ge 16 ]
+    [ "$(grep -c '<rect' chart)" -ge 20 ]
+    grep -q 'from source' chart
+    grep -q 'not DynamoDB' chart
 }
 
 @test "README: the C program, as C and C++, static and shared" {
