@@ -93,11 +93,11 @@ if(CMAKE_CXX_COMPILER)
     target_link_libraries(languages_cpp PRIVATE ddblock_static)
 endif()
 
-# Those that run threads of ours, for ThreadSanitizer: scripts/test --long builds this target in
-# the preset tsan and runs the label.
+# Those that run the library's threads, for ThreadSanitizer: scripts/test --long builds this target in
+# the preset tsan and runs the label. The threads of the tool and the bindings are not covered.
 add_custom_target(threads_tests)
 foreach(test ${tests})
-    if(test MATCHES "^(api|dynamodb|engine|store)/|waker_test|http_curl_|provider_test|session_test|dynamodb/store_")
+    if(test MATCHES "^(dynamodb|engine|store)/|http_curl_|provider_test|session_test|dynamodb/store_")
         string(REGEX REPLACE "[/.]" "_" name ${test})
         string(REGEX REPLACE "_c$" "" name ${name})
         set_tests_properties(${name} PROPERTIES LABELS threads)
@@ -113,6 +113,9 @@ target_compile_options(torture_calls PRIVATE -fno-sanitize=all)
 target_link_options(torture_calls PRIVATE -fno-sanitize=all)
 
 add_subdirectory(stress)
+if(DDBLOCK_QUICK_TESTS)
+    add_subdirectory(last_release)
+endif()
 
 # Loaded by dynamodb/plugin_test.c.
 add_library(plugin MODULE dynamodb/plugin.c)

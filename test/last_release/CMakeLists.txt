@@ -1,0 +1,14 @@
+# A test for each suite of the last release, such as last_release_cli_run. See suite.py.
+set(last_release 505097dd) # 0.4.0
+
+set(suite python3 ${CMAKE_CURRENT_SOURCE_DIR}/suite.py ${last_release})
+execute_process(COMMAND ${suite} OUTPUT_VARIABLE names ERROR_QUIET)
+separate_arguments(names UNIX_COMMAND "${names}")
+if(NOT names)
+    set(names suites) # one test, which says why there are none
+endif()
+foreach(name ${names})
+    add_test(NAME last_release_${name} COMMAND ${suite} ${PROJECT_BINARY_DIR} ${name})
+    set_tests_properties(last_release_${name} PROPERTIES LABELS "last_release;long" SKIP_RETURN_CODE 77)
+endforeach()
+apply_test_durations()
