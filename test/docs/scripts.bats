@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
-# scripts.bats - the recipes for scripts and CI jobs, taken from the texts. Each runs as two copies at once, and
-# with a kill in the middle. No CI system runs here: a loop plays its part, with a new shell for each step.
+# scripts.bats - the recipes for scripts, CI jobs and migrations, taken from the texts. Each runs as two copies at once,
+# and with a signal in the middle. No CI system or container runs here: plain shells play their parts.
 
 bats_require_minimum_version 1.5.0
 
@@ -69,9 +69,14 @@ script_with_hold_file() {
     chmod +x script
 }
 
-# The steps of the CI recipe, each in its own shell. After a failure only the last one runs.
+# ci_steps PATTERN: the commands of that CI recipe, for a lock file. test/release tries the download.
+ci_steps() {
+    block docs/scripts.md "$1" yaml | sed -n '/run: curl /d; s/--table locks/--file locks/; s/^ *\(- \)\?run: //p'
+}
+
+# The steps of the CI recipe with a hold file, each in its own shell. After a failure only the last one runs.
 ci_script() {
-    recipe docs/scripts.md '^steps:' '^```' | sed -n 's/^ *\(- \)\?run: //p' | sed '1{/^curl /d}' >ci-steps # test/release tries the download
+    ci_steps 'ddblock acquire' >ci-steps
     [ "$(wc -l <ci-steps)" -eq 4 ]
     cat >script <<'END'
 #!/bin/bash
@@ -173,6 +178,38 @@ next_copy_runs() {
     next_copy_runs
 }
 
+# A cancelled step's work is a child of deploy.sh, and takes its time to stop.
+slow_to_cancel() {
+    printf '#!/bin/sh\n./step\nexit\n' >deploy.sh
+    printf '#!/bin/sh\n' >migrate.sh
+    sed -i '1a trap "touch signalled" INT TERM' step
+}
+
+@test "a CI job in one step: a signal to its shell reaches the work, which keeps the lock until it ends" {
+    slow_to_cancel
+    ci_steps 'ddblock run' >script
+    start a env --default-signal=INT bash -e script
+    wait_until test -s a.step
+    kill -INT "$pid"
+    wait_until test -e signalled
+    run -75 ddblock run --file locks --no-wait deploy -- true
+    rm slow
+    expect_end 130 "$pid"
+    COPY=b timeout 20 bash -e script 3>&-
+    [ -s b.step ]
+}
+
+@test "a CI job: a cancelled step's child goes on without the lock, as the page warns" {
+    slow_to_cancel
+    ci_script
+    start a ./script
+    wait_until test -s a.step
+    kill "$(cat a.shell)"
+    expect_end 1 "$pid"
+    ddblock run --file locks --no-wait deploy -- true
+    run ! is_dead "$(cat a.step)"
+}
+
 @test "a CI job: two at once" {
     ci_script
     two_copies aabb ./script
@@ -210,4 +247,38 @@ next_copy_runs() {
         esac
         next_copy_runs
     done
+}
+
+# The entry point, and a script that starts it with a server that logs its name.
+entry_point() {
+    recipe docs/database-migrations.md '^#!' '^exec' >entry-point
+    printf '#!/bin/sh\nexec ./entry-point sh -c "echo $COPY >>servers"\n' >script
+    chmod +x entry-point script
+}
+
+@test "migrations: an entry point and an init container take turns" {
+    local command
+    entry_point
+    read -ra command < <(block docs/database-migrations.md initContainers yaml |
+        sed -n 's/,//g; s/--table/--file/; s/.*command: \[\(.*\)]/\1/p')
+    two_copies ab "${command[@]}"
+    [ "$(cat servers)" = a ]
+}
+
+@test "migrations: no server starts after a stop or a failure" {
+    local first
+    entry_point
+    start a ./script
+    first=$pid
+    wait_until test -s a.step
+    start b ./script
+    wait_until grep -q 'waiting for .*held by' b.log
+    kill "$pid"
+    expect_end 143 "$pid"
+    kill "$first"
+    expect_end 143 "$first"
+    is_dead "$(cat a.step)"
+    printf '#!/bin/sh\nexit 9\n' >migrate.sh
+    run -9 timeout 20 ./script 3>&-
+    [ ! -e servers ]
 }
