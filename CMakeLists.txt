@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.22)
-file(STRINGS include/ddblock/ddblock.h version_line REGEX "^#define DDBLOCK_VERSION")
+file(STRINGS include/ddblock/ddblock.h version_line REGEX "^#define DDBLOCK_VERSION ")
 string(REGEX REPLACE ".*\"(.*)\"" "\\1" version "${version_line}")
 project(ddblock VERSION ${version} LANGUAGES C)
 

@@ -36,14 +36,15 @@ DDBLOCK_API ddblock_status ddblock_raise_token(ddblock_store *store, const ddblo
 
 /* ------------------------------------------------------------------ tables */
 
+/* An AWS tag for a table. */
 typedef struct ddblock_tag {
-    const char *key;
-    const char *value;
+    const char *key;   /* The tag's name. */
+    const char *value; /* The tag's value. */
 } ddblock_tag;
 
 /* How a lock table is created. */
 typedef struct ddblock_table_options {
-    size_t size;
+    size_t size; /* The size of this struct. Its _init function sets it. */
     /* The type of the partition key. The default is DDBLOCK_KEY_STRING. */
     ddblock_key_type partition_type;
     /* The type of the sort key. Give it if and only if the store's options name a sort key. */
@@ -57,10 +58,11 @@ typedef struct ddblock_table_options {
     int point_in_time_recovery;
     /* Up to 50 tags, for example for cost allocation. */
     const ddblock_tag *tags;
+    /* The number of tags. The default is 0. */
     size_t tag_count;
-    /* An optional function that is called now and then during the wait, on the caller's thread, and
-     * its first argument. */
+    /* An optional function that is called now and then during the wait, on the caller's thread. */
     void (*progress)(void *user, int64_t waited_ms);
+    /* The first argument of the progress function. */
     void *progress_user;
     /* With this flag, an existing table with these keys is accepted. Its tags and deletion
      * protection stay as they are. */
@@ -70,6 +72,7 @@ typedef struct ddblock_table_options {
     int64_t forget;
 } ddblock_table_options;
 
+/* Sets the options of a new table to their defaults. */
 static inline void ddblock_table_options_init(ddblock_table_options *options)
 {
     memset(options, 0, sizeof(*options));
@@ -114,6 +117,7 @@ typedef enum ddblock_mark {
 /* The result of one check. The strings are valid only until the callback that receives them
  * returns. */
 typedef struct ddblock_finding {
+    /* The verdict. */
     ddblock_mark mark;
     /* For DDBLOCK_MARK_BAD, this is the kind of failure. Otherwise it is DDBLOCK_OK. */
     ddblock_status status;
@@ -138,7 +142,9 @@ DDBLOCK_API ddblock_status ddblock_table_examine(const ddblock_dynamodb_options 
                                                  ddblock_finding_function found, void *user,
                                                  ddblock_error *error);
 
-/* Examines a lock file without creating it. Returns the same as ddblock_table_examine. */
+/* Examines a lock file without creating it.
+ *
+ * Returns what ddblock_table_examine does. */
 DDBLOCK_API ddblock_status ddblock_file_examine(const ddblock_file_options *options,
                                                 ddblock_finding_function found, void *user,
                                                 ddblock_error *error);

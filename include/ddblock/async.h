@@ -69,9 +69,9 @@ DDBLOCK_API ddblock_status ddblock_client_release_all(ddblock_client *client, in
 
 /* ------------------------------------------------------------------ several locks */
 
-/* Returns less than 0, 0 or more than 0 if a comes before b, is the same lock, or comes after it.
- * This order never changes. A program that acquires several locks with ddblock_acquire_start must
- * use this order, to avoid deadlock. */
+/* Compares two ids. Returns less than 0, 0 or more than 0 if a comes before b, is the same lock, or
+ * comes after it. This order never changes. A program that acquires several locks with
+ * ddblock_acquire_start must use this order, to avoid deadlock. */
 DDBLOCK_API int ddblock_id_compare(const ddblock_id *a, const ddblock_id *b);
 
 /* A group does the work of ddblock_acquire_all without blocking, so that the program can also
@@ -130,8 +130,9 @@ DDBLOCK_API void ddblock_group_close(ddblock_group *group, ddblock_lock **ret_lo
  * ddblock_acquire_start has returned: use the handle in the event. Free handles on the thread that
  * takes the events, or an event may have a handle that is already freed. */
 
+/* What has happened to a lock. */
 typedef enum ddblock_event_kind {
-    DDBLOCK_EVENT_ACQUIRED = 1,
+    DDBLOCK_EVENT_ACQUIRED = 1,     /* The lock was acquired. */
     DDBLOCK_EVENT_NOT_ACQUIRED = 2, /* ddblock_acquire_wait gives the message. */
     DDBLOCK_EVENT_AT_RISK = 3,      /* ddblock_lock_state gives the cause. */
     DDBLOCK_EVENT_RENEWED = 4,      /* The lock is no longer at risk, or is held again. */
@@ -140,13 +141,14 @@ typedef enum ddblock_event_kind {
     DDBLOCK_EVENT_LAPSED = 7,       /* The lock is not held for now. RENEWED or LOST follows. */
 } ddblock_event_kind;
 
+/* A change of one of a client's locks. */
 typedef struct ddblock_event {
-    ddblock_event_kind kind;
+    ddblock_event_kind kind; /* What has happened. */
     /* For NOT_ACQUIRED and RELEASED, this is the outcome. Otherwise it is DDBLOCK_OK or
      * DDBLOCK_LOST. */
     ddblock_status status;
-    ddblock_lock *lock;
-    void *user; /* This is the same as ddblock_lock_user(lock). */
+    ddblock_lock *lock; /* The handle that the program got when it asked for the lock. */
+    void *user;         /* This is the same as ddblock_lock_user(lock). */
 } ddblock_event;
 
 /* Returns a descriptor that is readable while there are events, or -1 if no descriptor is

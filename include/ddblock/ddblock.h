@@ -1,7 +1,7 @@
 /* ddblock.h - distributed locks with fencing tokens on Amazon DynamoDB.
  *
- * Include this header: it gives the whole interface. Most programs need only store.h and lock.h,
- * and call their functions in this order:
+ * <ddblock/ddblock.h> gives the whole interface, and docs/c.md shows how to use it. Most programs
+ * need only store.h and lock.h, and call their functions in this order:
  *
  *     ddblock_store_open_dynamodb    opens a table (or ddblock_store_open_file, a lock file)
  *     ddblock_client_open            chooses the lease
@@ -36,13 +36,16 @@
  * Global tables without strong consistency, DAX, TTL on the lock items (without
  * forget_ms) and restored backups break these locks; see docs/what-breaks-locks.md.
  *
- * Rules for every function here
+ * Rules for every function
  *
- *  1. Strings are UTF-8 and end with NUL; functions copy what they are given.
+ *  1. Strings are UTF-8 and end with NUL. Before it returns, a function copies the options, ids,
+ *     strings and data that it needs later. There are two exceptions. The functions that make a
+ *     ddblock_key or a ddblock_id copy nothing, so the result only points to your text. And the
+ *     pointers user, log_user and credentials_user are passed back to you as they are.
  *  2. Results are returned through ret_ parameters, which stay unchanged on failure.
  *  3. The parameter error may be NULL. Otherwise it is filled in on failure.
  *  4. Each object may be used from any thread, and by several at once, unless its
- *     comment says otherwise. The call that destroys it must be the last one.
+ *     description says otherwise. The call that destroys it must be the last one.
  *  5. A lock keeps its client alive, and a client its store, so close them in any order.
  *  6. After fork(), the child cannot use its parent's objects: calls return DDBLOCK_FORKED,
  *     the child holds no lock, and closing an object only frees its memory. The library's
@@ -50,14 +53,16 @@
  *  7. Durations are in milliseconds, and instants in milliseconds since the Unix
  *     epoch where their names end in unix_ms.
  *  8. Do not cancel a thread inside a call (pthread_cancel(3)), and do not jump out of a
- *     call from a signal handler: the thread may hold a mutex that the heartbeats need.
+ *     call from a signal handler: the thread may hold a mutex that the heartbeats need. For the
+ *     same reason, a signal handler must not acquire, cancel or release a lock.
  *  9. A call that waits may do the work of the store's thread for about a tenth of a
  *     second, and blocks signals for the calling thread during that time.
  *  10. Functions that a program passes to the library must not throw C++ exceptions. An
  *      exception that leaves a log or credentials function ends the program
  *      (std::terminate).
  *  11. Initialise a struct of options with its _init function, which sets the defaults and the
- *      field size. A flag in such a struct is on if it is not 0. */
+ *      field size. A flag in such a struct is on if it is not 0. Flags are off by default, and
+ *      pointers are NULL. */
 #ifndef DDBLOCK_DDBLOCK_H
 #define DDBLOCK_DDBLOCK_H
 
@@ -75,10 +80,29 @@
 extern "C" {
 #endif
 
-/* The version of the library, as "MAJOR.MINOR.PATCH". */
+/* ------------------------------------------------------------------ versions */
+
+/* The version of these headers, as "MAJOR.MINOR.PATCH". */
 #define DDBLOCK_VERSION "0.5.0"
 
-/* Returns the version of the running library; compare it to DDBLOCK_VERSION. */
+/* The first number of DDBLOCK_VERSION. */
+#define DDBLOCK_VERSION_MAJOR 0
+
+/* The second number of DDBLOCK_VERSION. */
+#define DDBLOCK_VERSION_MINOR 5
+
+/* The third number of DDBLOCK_VERSION. */
+#define DDBLOCK_VERSION_PATCH 0
+
+/* DDBLOCK_VERSION as one number, with a byte for each part. Older headers do not define it, and the
+ * preprocessor then takes it as 0. So this tests for version 0.5.0 or later:
+ *
+ *     #if DDBLOCK_VERSION_HEX >= 0x000500 */
+#define DDBLOCK_VERSION_HEX                                                                        \
+    ((DDBLOCK_VERSION_MAJOR << 16) | (DDBLOCK_VERSION_MINOR << 8) | DDBLOCK_VERSION_PATCH)
+
+/* Returns the version of the running library, as a static string. With the shared library, it may
+ * differ from DDBLOCK_VERSION. */
 DDBLOCK_API const char *ddblock_version(void);
 
 #ifdef __cplusplus

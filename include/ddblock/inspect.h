@@ -11,6 +11,7 @@ extern "C" {
 
 /* ------------------------------------------------------------------ one lock */
 
+/* What the store has under a lock's id. */
 typedef enum ddblock_item_kind {
     DDBLOCK_ITEM_ABSENT = 0,      /* There is no item, so the lock is free. */
     DDBLOCK_ITEM_RELEASED = 1,    /* A fail-open lock was released, and is free. */
@@ -21,9 +22,11 @@ typedef enum ddblock_item_kind {
 
 /* A lock as the store has it. Other processes wrote these values, and they are not escaped. */
 typedef struct ddblock_info {
+    /* Whether the lock is free, held or damaged. */
     ddblock_item_kind kind;
-    /* The token and the lease are 0 if the item has none. */
+    /* The latest fencing token, or 0 if the item has none. */
     uint64_t fencing_token;
+    /* The lease, or 0 if the item has none. */
     int64_t lease_duration_ms;
     /* When the item was last written, by the writer's wall clock, or -1 if that is unknown. */
     int64_t acquired_time_unix_ms;
@@ -100,8 +103,9 @@ DDBLOCK_API ddblock_status ddblock_id_slot(const ddblock_id *id, uint32_t slot,
  * time may use it. */
 typedef struct ddblock_list ddblock_list;
 
+/* Which locks are listed, and how they are read. */
 typedef struct ddblock_list_options {
-    size_t size;
+    size_t size; /* The size of this struct. Its _init function sets it. */
     /* Lists only the locks with this partition key, without reading the rest of the table. By
      * default all locks are listed. */
     const ddblock_key *partition;
@@ -116,6 +120,7 @@ typedef struct ddblock_list_options {
     int may_be_stale;
 } ddblock_list_options;
 
+/* Sets the options of a list to their defaults. */
 static inline void ddblock_list_options_init(ddblock_list_options *options)
 {
     memset(options, 0, sizeof(*options));
@@ -125,8 +130,10 @@ static inline void ddblock_list_options_init(ddblock_list_options *options)
 
 /* One item of the table, a well-formed lock or not. */
 typedef struct ddblock_list_entry {
-    ddblock_id id; /* Anyone with access to the table can choose this id, and it is not escaped. */
-    ddblock_info info;
+    /* Anyone with access to the table can choose this id, and it is not escaped. Its keys point
+     * into the list, so copy their bytes to keep them beyond the next ddblock_list_next. */
+    ddblock_id id;
+    ddblock_info info;  /* The lock as the store has it. */
     const char *defect; /* This is the same as info.defect. */
 } ddblock_list_entry;
 
@@ -177,6 +184,7 @@ DDBLOCK_API int64_t ddblock_lock_take_over_ms(ddblock_lock *lock);
  * queue. A change makes ddblock_lock_fd readable. */
 DDBLOCK_API int ddblock_lock_ahead(ddblock_lock *lock);
 
+/* How a lock was acquired. */
 typedef enum ddblock_origin {
     DDBLOCK_ORIGIN_NONE = 0,       /* The lock was not acquired. */
     DDBLOCK_ORIGIN_FRESH = 1,      /* There was no item. */

@@ -20,12 +20,15 @@ extern "C" {
 
 /* Does the same as ddblock_release, and marks the work as done for the acquisition's period or run
  * number, if it has one. From then on, acquisitions for the same run end with DDBLOCK_DONE,
- * including those that are waiting. If this function fails, somebody else may do the work again. */
+ * including those that are waiting. If this function fails, somebody else may do the work again.
+ *
+ * Returns what ddblock_release does. */
 DDBLOCK_API ddblock_status ddblock_release_done(ddblock_lock *lock, ddblock_error *error);
 
 /* Does the same as ddblock_release_start, and marks the work as done. */
 DDBLOCK_API void ddblock_release_done_start(ddblock_lock *lock);
 
+/* How a run of a job has ended. */
 typedef enum ddblock_result {
     DDBLOCK_RESULT_RUNNING = 0,
     DDBLOCK_RESULT_SUCCEEDED = 1,
@@ -39,15 +42,15 @@ typedef enum ddblock_result {
     DDBLOCK_RESULT_SKIPPED = 7,
 } ddblock_result;
 
-/* Returns "running", "succeeded", "failed", "timeout", "stopped", "lost", "died", "skipped" or
- * "unknown". */
+/* Returns the name of a result, as a static string: "running", "succeeded", "failed", "timeout",
+ * "stopped", "lost", "died", "skipped" or "unknown". */
 DDBLOCK_API const char *ddblock_result_name(ddblock_result result);
 
 /* One run of a job. */
 typedef struct ddblock_run {
-    ddblock_result result;
-    int32_t exit_status; /* This is -1 if none was recorded. */
-    int64_t started_unix_ms;
+    ddblock_result result;   /* How the run ended, or that it is still running. */
+    int32_t exit_status;     /* This is -1 if none was recorded. */
+    int64_t started_unix_ms; /* When the run started. */
     /* When the run asked for the lock, or its once_at_unix_ms if it had one. */
     int64_t due_unix_ms;
     /* The time until the run ended or, if it died, until its last heartbeat. It is -1 if
@@ -59,8 +62,10 @@ typedef struct ddblock_run {
     char host[64];
 } ddblock_run;
 
+/* The most runs that a ddblock_job records. */
 #define DDBLOCK_JOB_RUNS 6
 
+/* The last runs of a job, and when it is overdue. */
 typedef struct ddblock_job {
     /* The job's period, or its last gap_after_ms. It is 0 if none was recorded. */
     int64_t period_ms;
@@ -101,7 +106,9 @@ DDBLOCK_API ddblock_status ddblock_lock_set_result(ddblock_lock *lock, ddblock_r
  * the item, or is not a run of a job. */
 DDBLOCK_API ddblock_status ddblock_lock_job(ddblock_lock *lock, ddblock_job *ret_job);
 
-/* Does the same as ddblock_show, and also reads the lock's job, with the same request. */
+/* Does the same as ddblock_show, and also reads the lock's job, with the same request.
+ *
+ * Returns what ddblock_show does. */
 DDBLOCK_API ddblock_status ddblock_show_job(ddblock_store *store, const ddblock_id *id,
                                             ddblock_info *ret_info, ddblock_job *ret_job,
                                             ddblock_error *error);

@@ -15,6 +15,7 @@ extern "C" {
 
 /* ------------------------------------------------------------------ lock ids */
 
+/* The type of a key. In DynamoDB, it must be the type that the table has for that key. */
 typedef enum ddblock_key_type {
     DDBLOCK_KEY_NONE = 0,
     DDBLOCK_KEY_STRING = 'S',
@@ -22,20 +23,30 @@ typedef enum ddblock_key_type {
     DDBLOCK_KEY_BINARY = 'B',
 } ddblock_key_type;
 
-/* One part of a lock's id, with the type of the table's key. A number is decimal text
- * such as "-1.5e3", so that none of DynamoDB's 38 digits are lost. */
+/* One part of a lock's id, with the type of the table's key. A number is decimal text such as
+ * "-1.5e3", so that none of DynamoDB's 38 digits are lost.
+ *
+ * A key only points to its bytes, and so does a copy of the struct. Keep them unchanged for as long
+ * as you pass the key to functions. */
 typedef struct ddblock_key {
-    ddblock_key_type type;
-    const void *data;
-    size_t size;
+    ddblock_key_type type; /* Whether the bytes are a string, a number or binary. */
+    const void *data;      /* The bytes. They need not end with NUL. */
+    size_t size;           /* The number of bytes, without any NUL at the end of a string. */
 } ddblock_key;
 
-/* A lock's id. sort.type is DDBLOCK_KEY_NONE where the table has no sort key. */
+/* A lock's id. It only points to the bytes of its keys: if you write another name into the same
+ * buffer, the id names another lock. So give each id its own buffer. A function that takes a lock,
+ * such as ddblock_acquire or ddblock_acquire_start, copies the bytes, and you may reuse the buffer
+ * once it has returned. */
 typedef struct ddblock_id {
+    /* The value of the partition key, 1 … 2048 bytes. */
     ddblock_key partition;
+    /* The value of the sort key, 1 … 1024 bytes. Its type is DDBLOCK_KEY_NONE if the table has no
+     * sort key. */
     ddblock_key sort;
 } ddblock_id;
 
+/* Makes a key from a string. The key points to the text, and does not copy it. */
 static inline ddblock_key ddblock_key_string(const char *text)
 {
     ddblock_key key;
@@ -45,6 +56,7 @@ static inline ddblock_key ddblock_key_string(const char *text)
     return key;
 }
 
+/* Makes a key from a decimal number. The key points to the text, and does not copy it. */
 static inline ddblock_key ddblock_key_number(const char *decimal)
 {
     ddblock_key key;
@@ -54,6 +66,7 @@ static inline ddblock_key ddblock_key_number(const char *decimal)
     return key;
 }
 
+/* Makes a key from bytes. The key points to them, and does not copy them. */
 static inline ddblock_key ddblock_key_binary(const void *data, size_t size)
 {
     ddblock_key key;
@@ -63,7 +76,8 @@ static inline ddblock_key ddblock_key_binary(const void *data, size_t size)
     return key;
 }
 
-/* The id of a lock in a table without a sort key, by its name. */
+/* Makes the id of a lock without a sort key. The id points to the name, and does not copy it: keep
+ * the name unchanged for as long as you pass the id to functions. */
 static inline ddblock_id ddblock_id_string(const char *name)
 {
     ddblock_id id;
@@ -77,21 +91,23 @@ static inline ddblock_id ddblock_id_string(const char *name)
 /* A store, together with the options that its locks share. */
 typedef struct ddblock_client ddblock_client;
 
+/* What happens to a lock whose holder dies. All clients of a lock must use the same kind. */
 typedef enum ddblock_kind {
     DDBLOCK_FAIL_OPEN = 0,   /* A dead holder's lock expires. There are fencing tokens. */
     DDBLOCK_FAIL_CLOSED = 1, /* A dead holder's lock must be broken. There are no tokens. */
 } ddblock_kind;
 
-/* Special values for durations. DDBLOCK_AUTO lets the library choose, and DDBLOCK_FOREVER means no
- * limit. */
-#define DDBLOCK_AUTO    ((int64_t)-1)
+/* A duration that the library chooses. As wait_ms, it does not mean "forever". */
+#define DDBLOCK_AUTO ((int64_t)-1)
+
+/* A duration without a limit. */
 #define DDBLOCK_FOREVER INT64_MAX
 
 /* A client's options. Those that the npm package dynamodb-lock-client also has keep its names.
- * Unless a comment says otherwise, the durations apply to fail-open locks only. */
+ * Unless stated otherwise, the durations apply to fail-open locks only. */
 typedef struct ddblock_client_options {
-    size_t size;
-    /* The default is DDBLOCK_FAIL_OPEN. */
+    size_t size; /* The size of this struct. Its _init function sets it. */
+    /* Whether a dead holder's lock expires. The default is DDBLOCK_FAIL_OPEN. */
     ddblock_kind kind;
     /* With this flag, a waiter takes over a dead holder's lock as soon as the wall clocks say that
      * the lease has ended. That is unsafe if the holder's clock and the waiter's differ. */
@@ -106,7 +122,11 @@ typedef struct ddblock_client_options {
      * DDBLOCK_AUTO, is a third of the lease. */
     int64_t heartbeat_period_ms;
     /* How many attempts follow the first, 0 … 10^6. The default is 1. An acquisition with wait_ms
-     * ignores it. */
+     * ignores it.
+     *
+     * An attempt on a busy fail-open lock lasts as long as the holder's lease, or until the lock is
+     * free. So 0 still waits for one lease; to give up at once, set wait_ms to 0. An attempt on a
+     * fail-closed lock does not wait, and the next one follows after acquire_period_ms. */
     int64_t retry_count;
     /* For fail-closed locks only: the time between attempts, 1 … 2^31-1. The default is 1000. */
     int64_t acquire_period_ms;
@@ -140,6 +160,7 @@ typedef struct ddblock_client_options {
     int64_t forget_ms;
 } ddblock_client_options;
 
+/* Sets the options of a client to their defaults. */
 static inline void ddblock_client_options_init(ddblock_client_options *options)
 {
     memset(options, 0, sizeof(*options));
@@ -185,14 +206,21 @@ typedef struct ddblock_lock ddblock_lock;
  * for acquisitions that are not jobs. */
 #define DDBLOCK_TAKE_OVER_WAIT_MS 60000
 
+/* The options of one acquisition. */
 typedef struct ddblock_acquire_options {
-    size_t size;
-    /* How long to wait for the lock, from 0 to DDBLOCK_FOREVER. The default, DDBLOCK_AUTO, uses the
-     * client's retry_count instead. If the store never answers, the acquisition fails after a few
-     * tries; see keep_trying. Retries and outstanding replies can delay the return by 5 s each, and
-     * releasing a lock that may have been acquired can delay it by 10 s. */
+    size_t size; /* The size of this struct. Its _init function sets it. */
+    /* How long to wait for the lock, from 0 to DDBLOCK_FOREVER. The default, DDBLOCK_AUTO (-1),
+     * uses the client's retry_count instead. With all other defaults, that is 20 s for a fail-open
+     * lock, and 1 s for a fail-closed one. If the store never answers, the acquisition fails after
+     * a few tries; see keep_trying.
+     *
+     * This is not a hard deadline. If the store stops answering, the call can return up to 20 s
+     * late: retries and outstanding replies can take 5 s each, and releasing a lock that may have
+     * been acquired can take 10 s. To return on time, use ddblock_acquire_start,
+     * ddblock_acquire_wait and ddblock_release_within; see docs/deadlines.md. */
     int64_t wait_ms;
-    /* A pointer for the program's own use. ddblock_lock_user and the lock's events return it. */
+    /* A pointer for the program's own use. ddblock_lock_user and the lock's events return it. The
+     * library never reads or frees what it points to. */
     void *user;
     /* How much longer to wait if the holder looks dead by the wall clocks, in order to take the
      * lock over. This extra wait begins only if the lease can end within it, and ends when the
@@ -202,8 +230,9 @@ typedef struct ddblock_acquire_options {
      * docs/protocol.md. */
     int64_t take_over_wait_ms;
     /* Up to DDBLOCK_DATA_SIZE bytes that others can read while this fail-open lock is held, such as
-     * the holder's address; see ddblock_info. By default there are none. */
+     * the holder's address; see ddblock_info. They are copied. By default there are none. */
     const void *data;
+    /* The number of bytes in data. The default is 0. */
     size_t data_size;
     /* The work under this fail-open lock is needed only once in this period. Starts that are less
      * than three quarters of a period apart belong to the same run. Once a holder has called
@@ -223,8 +252,9 @@ typedef struct ddblock_acquire_options {
     int64_t limit;
     /* Up to 49 locks that the program will acquire after this one. If their holder has died, the
      * library can then wait out all their leases at the same time, instead of one after another.
-     * This option has no effect with a limit above 1. */
+     * This option has no effect with a limit above 1. The ids are copied. */
     const ddblock_id *next;
+    /* The number of ids in next. The default is 0. */
     size_t next_count;
     /* Makes this acquisition a run of a job that should succeed once in this period, and is
      * otherwise overdue; see ddblock_job. Unlike once_per_ms, this option never skips a run. The
@@ -249,12 +279,14 @@ typedef struct ddblock_acquire_options {
      * ddblock_lock_state report the cause. */
     int64_t keep_trying;
     /* For a job that runs at fixed times: the time from the previous scheduled run to
-     * once_at_unix_ms, and from then to the next scheduled run. Give both or neither. They only
+     * once_at_unix_ms. Give both this and gap_after_ms, or leave both at the default, 0. They only
      * decide when the job is overdue; see ddblock_job. */
     int64_t gap_before_ms;
+    /* The time from once_at_unix_ms to the next scheduled run; see gap_before_ms. */
     int64_t gap_after_ms;
 } ddblock_acquire_options;
 
+/* Sets the options of an acquisition to their defaults. */
 static inline void ddblock_acquire_options_init(ddblock_acquire_options *options)
 {
     memset(options, 0, sizeof(*options));
@@ -264,8 +296,12 @@ static inline void ddblock_acquire_options_init(ddblock_acquire_options *options
     options->limit = 1;
 }
 
-/* Acquires a lock, and waits for it as the options say. options may be NULL, for the defaults. The
- * caller must pass the handle to ddblock_release.
+/* Acquires a lock, and waits for it as the options say. options may be NULL, for the defaults, with
+ * which it gives up after 20 s; see wait_ms. The caller must pass the handle to ddblock_release.
+ *
+ * Locks are not reentrant: a second acquisition waits for the first to be released, even in the
+ * same thread. A signal that the program catches does not end the wait. For a wait that can be
+ * interrupted, use ddblock_acquire_start.
  *
  * Returns DDBLOCK_OK; DDBLOCK_NOT_ACQUIRED if somebody else holds the lock, has paused it or is
  * ahead in its queue (the message says who); DDBLOCK_DONE (only with once_per_ms or once_slot);
@@ -296,6 +332,7 @@ DDBLOCK_API ddblock_status ddblock_acquire_all(ddblock_client *client, const ddb
 
 /* ------------------------------------------------------------------ holding */
 
+/* The state of an acquisition. */
 typedef enum ddblock_state {
     DDBLOCK_STATE_WAITING = 0,   /* The lock is being acquired. */
     DDBLOCK_STATE_HELD = 1,      /* The lock is held. */
@@ -309,7 +346,7 @@ typedef enum ddblock_state {
     DDBLOCK_STATE_LAPSED = 6,
 } ddblock_state;
 
-/* Returns the current state. If it is AT_RISK, LAPSED or LOST, error (if not NULL) receives the
+/* Returns the state of a lock. If it is AT_RISK, LAPSED or LOST, error (if not NULL) receives the
  * cause: who has the lock, or why heartbeats do not get through. If it is WAITING only because
  * keep_trying is set, error receives the reason why the store has not answered. */
 DDBLOCK_API ddblock_state ddblock_lock_state(ddblock_lock *lock, ddblock_error *error);
@@ -366,17 +403,18 @@ DDBLOCK_API ddblock_status ddblock_lock_set_data(ddblock_lock *lock, const void 
 /* Tells the watchdog that the program is alive and makes progress. Takes no mutex. */
 DDBLOCK_API void ddblock_lock_touch(ddblock_lock *lock);
 
-/* A DynamoDB transaction that contains a fence commits only while that acquisition holds the lock,
- * whatever any clock says. docs/fencing.md has examples, also for resources outside DynamoDB. */
+/* A condition for a DynamoDB transaction. A transaction that contains it commits only while that
+ * acquisition holds the lock, whatever any clock says. docs/fencing.md has examples, also for
+ * resources outside DynamoDB. The strings belong to the fence. */
 typedef struct ddblock_fence {
-    /* An element of TransactItems in TransactWriteItems, as JSON: {"ConditionCheck": {…}}. */
+    /* An element of TransactItems in TransactWriteItems, as JSON: {"ConditionCheck": {…}}. The
+     * other fields are its parts, for SDKs. */
     const char *element;
-    /* The parts of that element, for SDKs. The key, the names and the values are JSON. */
-    const char *table_name;
-    const char *key;
-    const char *condition_expression;
-    const char *expression_attribute_names;
-    const char *expression_attribute_values;
+    const char *table_name;                  /* TableName */
+    const char *key;                         /* Key, as JSON */
+    const char *condition_expression;        /* ConditionExpression */
+    const char *expression_attribute_names;  /* ExpressionAttributeNames, as JSON */
+    const char *expression_attribute_values; /* ExpressionAttributeValues, as JSON */
 } ddblock_fence;
 
 /* Creates the fence of an acquisition, even if the lock was lost: DynamoDB checks the fence when it

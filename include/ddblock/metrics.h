@@ -12,56 +12,63 @@
 extern "C" {
 #endif
 
-/* How long something took. buckets[0] counts durations up to DDBLOCK_HISTOGRAM_FIRST_US
- * microseconds. The bound of each further bucket is twice that of the one before, and the last
- * bucket counts everything longer. */
-#define DDBLOCK_HISTOGRAM_BUCKETS  32
+/* The number of buckets in a ddblock_histogram. */
+#define DDBLOCK_HISTOGRAM_BUCKETS 32
+
+/* The bound of the first bucket of a ddblock_histogram, in microseconds. */
 #define DDBLOCK_HISTOGRAM_FIRST_US ((uint64_t)64)
 
+/* How long something took. */
 typedef struct ddblock_histogram {
+    /* The first bucket counts durations up to DDBLOCK_HISTOGRAM_FIRST_US microseconds. The bound of
+     * each further bucket is twice that of the one before, and the last bucket counts everything
+     * longer. */
     uint64_t buckets[DDBLOCK_HISTOGRAM_BUCKETS];
     uint64_t sum_us; /* the sum of all durations */
 } ddblock_histogram;
 
+/* The counters and histograms of a store. They only grow, except locks_held, locks_waiting and the
+ * margins of heartbeats. The fields whose names begin with "requests_failed_", and
+ * requests_throttled, break requests_failed down by cause. */
 typedef struct ddblock_metrics {
     /* Acquisitions that were started. When one ends, it is also counted in one of the next six
      * fields or in acquisitions_done. */
     uint64_t acquisitions;
-    uint64_t acquired_fresh;
-    uint64_t acquired_released;
-    uint64_t acquired_taken_over;
-    uint64_t not_acquired; /* another holder has the lock */
-    uint64_t acquisitions_cancelled;
-    uint64_t acquisitions_failed;
+    uint64_t acquired_fresh;         /* there was no item */
+    uint64_t acquired_released;      /* the last holder had released the lock */
+    uint64_t acquired_taken_over;    /* the lock was taken over from a dead holder */
+    uint64_t not_acquired;           /* another holder has the lock */
+    uint64_t acquisitions_cancelled; /* the program ended the wait */
+    uint64_t acquisitions_failed;    /* there was an error */
 
-    uint64_t at_risk;
-    uint64_t lost_lease_ended; /* the lock was not renewed in time */
-    uint64_t lost_taken;       /* somebody else had the lock */
-    uint64_t lost_broken;      /* somebody had broken the lock */
-    uint64_t lost_gone;        /* the lock's item had been deleted */
-    uint64_t released;         /* not counting locks that were lost */
-    uint64_t releases_in_doubt;
-    uint64_t releases_failed;
+    uint64_t at_risk;             /* times that less than a third of a lease was left */
+    uint64_t lost_lease_ended;    /* the lock was not renewed in time */
+    uint64_t lost_taken;          /* somebody else had the lock */
+    uint64_t lost_broken;         /* somebody had broken the lock */
+    uint64_t lost_gone;           /* the lock's item had been deleted */
+    uint64_t released;            /* not counting locks that were lost */
+    uint64_t releases_in_doubt;   /* releases that got no reply */
+    uint64_t releases_failed;     /* releases that the store did not carry out */
     uint64_t heartbeats_withheld; /* times that max_hold_ms or the watchdog withheld a heartbeat */
 
-    uint64_t requests_acquire; /* including requests to join a queue */
-    uint64_t requests_take_over;
-    uint64_t requests_renew;
-    uint64_t requests_release; /* including requests to leave a queue */
-    uint64_t requests_read;
+    uint64_t requests_acquire;     /* including requests to join a queue */
+    uint64_t requests_take_over;   /* requests to take over a dead holder's lock */
+    uint64_t requests_renew;       /* heartbeats */
+    uint64_t requests_release;     /* including requests to leave a queue */
+    uint64_t requests_read;        /* eventually consistent reads */
     uint64_t requests_read_latest; /* strongly consistent reads */
-    uint64_t requests_break;
-    uint64_t requests_list;      /* pages of lists */
-    uint64_t requests_refused;   /* the condition did not hold */
-    uint64_t requests_in_doubt;  /* there was no reply */
-    uint64_t requests_failed;    /* the store did not carry the request out */
-    uint64_t requests_throttled; /* failed requests that were throttled */
-    uint64_t requests_retried;   /* requests sent because the previous one got no reply */
-    uint64_t requests_unsent;    /* not sent, for lack of a connection or of memory */
-    uint64_t write_units;        /* an estimate of the capacity that DynamoDB counts, for items up
-                                    to 1 KB: a unit for each write, also one that was refused */
-    uint64_t read_half_units;    /* read capacity in half units: 1 for each read, or 2 if it is
-                                    strongly consistent; lists are not counted */
+    uint64_t requests_break;       /* requests to break a lock, raise its token or reset its job */
+    uint64_t requests_list;        /* pages of lists */
+    uint64_t requests_refused;     /* the condition did not hold */
+    uint64_t requests_in_doubt;    /* there was no reply */
+    uint64_t requests_failed;      /* the store did not carry the request out */
+    uint64_t requests_throttled;   /* failed requests that were throttled */
+    uint64_t requests_retried;     /* requests sent because the previous one got no reply */
+    uint64_t requests_unsent;      /* not sent, for lack of a connection or of memory */
+    uint64_t write_units;          /* an estimate of the capacity that DynamoDB counts, for items up
+                                      to 1 KB: a unit for each write, also one that was refused */
+    uint64_t read_half_units;      /* read capacity in half units: 1 for each read, or 2 if it is
+                                      strongly consistent; lists are not counted */
 
     /* The least time that was left of a lease when a heartbeat was answered, or UINT64_MAX if no
      * heartbeat has been answered yet. */
@@ -70,26 +77,24 @@ typedef struct ddblock_metrics {
     ddblock_histogram hold;      /* from acquiring a lock until its release or loss */
     ddblock_histogram heartbeat; /* a heartbeat's round trip, with any wait for a connection */
 
-    /* These fields are current values. The fields above only grow, except
-     * heartbeat_margin_min_us. */
-    uint64_t locks_held;
+    uint64_t locks_held;    /* locks that are held now */
     uint64_t locks_waiting; /* acquisitions without an outcome */
-    /* The least time that was left of a lease when a heartbeat was answered, for the current minute
-     * and for the previous one. UINT64_MAX means that no heartbeat was answered in that minute.
-     * Unlike heartbeat_margin_min_us, these values rise again when conditions improve. */
+    /* The least time that was left of a lease when a heartbeat was answered in the current minute,
+     * or UINT64_MAX if none was. Unlike heartbeat_margin_min_us, this value rises again when
+     * conditions improve. */
     uint64_t heartbeat_margin_us;
+    /* The same as heartbeat_margin_us, for the previous minute. */
     uint64_t heartbeat_margin_before_us;
     uint64_t heartbeat_minute; /* the number of this minute, on the library's clock */
 
-    /* The next five fields and requests_throttled break requests_failed down by cause. */
     uint64_t requests_failed_unavailable;    /* the store was unreachable or failed */
     uint64_t requests_failed_no_credentials; /* no credentials were available */
     uint64_t requests_failed_denied;         /* the credentials were refused */
     uint64_t requests_failed_no_table;       /* the table is missing, or has other keys */
-    uint64_t requests_failed_other;
+    uint64_t requests_failed_other;          /* any other cause */
 
     uint64_t acquisitions_done; /* acquisitions that ended with DDBLOCK_DONE */
-    uint64_t reserved[20];
+    uint64_t reserved[20];      /* space for later versions */
 } ddblock_metrics;
 
 /* Copies the metrics of a store. Takes no mutex and allocates nothing.

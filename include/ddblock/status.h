@@ -20,10 +20,8 @@ typedef enum ddblock_class {
     DDBLOCK_CLASS_BUG,   /* the caller or the library is wrong */
 } ddblock_class;
 
-/* Lists every status with its name, number, class and usual meaning. Numbers are never reused.
- *
- * Some functions use DDBLOCK_NOT_ACQUIRED, DDBLOCK_PENDING and DDBLOCK_LOST in a wider sense, which
- * their comments give. */
+/* Lists every ddblock_status with its name, number, class and usual meaning. Numbers are never
+ * reused. */
 #define DDBLOCK_STATUS_MAP(X)                                                                      \
     X(OK, 0, OK, "success")                                                                        \
     X(NOT_ACQUIRED, 1, RETRY, "another holder has the lock")                                       \
@@ -46,29 +44,36 @@ typedef enum ddblock_class {
     X(DONE, 18, STOP, "this run is already done")                                                  \
     X(CROWDED, 19, RETRY, "too many processes are waiting in the lock file")
 
+/* The result of a call. ddblock_status_class tells what a caller can do about it.
+ *
+ * Some functions use DDBLOCK_NOT_ACQUIRED, DDBLOCK_PENDING and DDBLOCK_LOST in a wider sense, which
+ * their descriptions give. */
 typedef enum ddblock_status {
 #define DDBLOCK_STATUS_ENUM(name, number, class_, text) DDBLOCK_##name = number,
     DDBLOCK_STATUS_MAP(DDBLOCK_STATUS_ENUM)
 #undef DDBLOCK_STATUS_ENUM
 } ddblock_status;
 
-/* Returns "OK", "NOT_ACQUIRED", …, or "UNKNOWN". */
+/* Returns the name of a status, as a static string: "OK", "NOT_ACQUIRED", …, or "UNKNOWN". */
 DDBLOCK_API const char *ddblock_status_name(ddblock_status status);
 
-/* Returns the usual meaning of a status as text, without a full stop. */
+/* Returns the usual meaning of a status, as a static string without a full stop. */
 DDBLOCK_API const char *ddblock_status_text(ddblock_status status);
 
 /* Returns the class of a status, or DDBLOCK_CLASS_BUG for an unknown number. */
 DDBLOCK_API ddblock_class ddblock_status_class(ddblock_status status);
 
-/* An error: a status for programs, and a message for people that says what is wrong
- * and, if known, what would be right. It never contains a secret, and text from the
- * table is escaped. */
+/* The status and the message of a failure. It needs no initialisation, and holds nothing that must
+ * be freed. Give each thread its own. */
 typedef struct ddblock_error {
+    /* The kind of failure, for programs. */
     ddblock_status status;
+    /* Says to people what is wrong and, if known, what would be right. It never contains a secret,
+     * and text from the table is escaped. */
     char message[508];
 } ddblock_error;
 
+/* How important a log line is. A lower number is more important. */
 typedef enum ddblock_log_level {
     DDBLOCK_LOG_ERROR = 0,
     DDBLOCK_LOG_WARNING = 1,
@@ -78,7 +83,8 @@ typedef enum ddblock_log_level {
 
 /* Receives log lines, on threads of the store or of the caller. Several threads may call it at
  * once. It must return soon and call no function of this library. It may run inside a call that
- * waits, so it must not take a mutex that the program holds during such a call. */
+ * waits, so it must not take a mutex that the program holds during such a call. The message is
+ * valid only until the function returns. */
 typedef void (*ddblock_log_function)(void *user, ddblock_log_level level, const char *message);
 
 /* The name that messages use for an option or a function in a binding's language. Each string has

@@ -19,12 +19,12 @@ typedef struct ddblock_store ddblock_store;
 
 /* AWS credentials that the program provides. */
 typedef struct ddblock_credentials {
-    size_t size; /* The library sets this. Fields beyond this size do not exist. */
-    const char *access_key_id;
-    const char *secret_access_key;
-    const char *session_token; /* This is NULL if there is none. */
-    const char *account_id;    /* This is NULL if it is unknown. */
-    int64_t expires_unix_ms;   /* The library presets this to -1, which means never. */
+    size_t size;               /* The library sets this. Fields beyond this size do not exist. */
+    const char *access_key_id; /* The id of the access key. It is required. */
+    const char *secret_access_key; /* The secret of that key. It is required. */
+    const char *session_token;     /* This is NULL if there is none. */
+    const char *account_id;        /* This is NULL if it is unknown. */
+    int64_t expires_unix_ms;       /* The library presets this to -1, which means never. */
 } ddblock_credentials;
 
 /* Provides credentials. The library calls it when a store is opened, and again before the
@@ -42,40 +42,46 @@ typedef ddblock_status (*ddblock_credentials_function)(void *user,
 
 /* A DynamoDB table and how to reach it. NULL and 0 mean the default. */
 typedef struct ddblock_dynamodb_options {
-    size_t size;
+    size_t size; /* The size of this struct. Its _init function sets it. */
     /* The table's name or ARN. It is required. */
     const char *lock_table;
     /* The name of the table's partition key. The default is "id". */
     const char *partition_key;
-    /* The name of the table's sort key, if it has one. */
+    /* The name of the table's sort key. By default the table has none. */
     const char *sort_key;
     /* The AWS region. By default it comes from AWS_REGION or another source in docs/aws.md. */
     const char *region;
     /* The URL of DynamoDB. By default it comes from AWS_ENDPOINT_URL_DYNAMODB or another source in
      * docs/aws.md, or from the region. */
     const char *endpoint;
-    /* Fixed credentials: the key id and the secret go together, and the session token is optional.
-     * By default, credentials come from the sources in docs/credentials.md. */
+    /* The key id of fixed credentials. By default, credentials come from the sources in
+     * docs/credentials.md. */
     const char *access_key_id;
+    /* The secret of fixed credentials. Give it if and only if you give access_key_id. */
     const char *secret_access_key;
+    /* The session token that goes with access_key_id. By default there is none. */
     const char *session_token;
     /* A PEM file with the certificates to trust. The default is AWS_CA_BUNDLE, then ca_bundle in
      * the profile, then the system's certificates. */
     const char *ca_file;
     /* How many requests may be in flight at once, 1 … 1024. The default is 128. */
     uint32_t max_connections;
-    /* The function that receives log lines, and its first argument. By default nothing is
-     * logged. */
+    /* The function that receives log lines. By default nothing is logged. */
     ddblock_log_function log;
+    /* The first argument of the log function. What it points to is not copied, and must stay valid
+     * until the store is freed; see ddblock_store_close. */
     void *log_user;
     /* The profile in AWS's shared files. If it is given, credentials in the environment are
      * ignored. The default is AWS_PROFILE, then "default". */
     const char *profile;
-    /* An optional function that provides credentials, and its first argument. */
+    /* A function that provides credentials. By default there is none. */
     ddblock_credentials_function credentials;
+    /* The first argument of the credentials function. What it points to is not copied, and must
+     * stay valid until the store is freed; see ddblock_store_close. */
     void *credentials_user;
 } ddblock_dynamodb_options;
 
+/* Sets the options of a DynamoDB store to their defaults. */
 static inline void ddblock_dynamodb_options_init(ddblock_dynamodb_options *options)
 {
     memset(options, 0, sizeof(*options));
@@ -87,7 +93,8 @@ static inline void ddblock_dynamodb_options_init(ddblock_dynamodb_options *optio
  *
  * Returns DDBLOCK_OK; DDBLOCK_INVALID; DDBLOCK_NO_CREDENTIALS if only the key id or only the secret
  * is set (the first acquisition reports missing credentials); DDBLOCK_UNAVAILABLE if the system
- * cannot provide a thread, a descriptor or random numbers; DDBLOCK_NO_MEMORY. */
+ * cannot provide a thread, a descriptor or random numbers, or if libcurl or OpenSSL's libcrypto
+ * cannot be loaded; DDBLOCK_NO_MEMORY. */
 DDBLOCK_API ddblock_status ddblock_store_open_dynamodb(const ddblock_dynamodb_options *options,
                                                        ddblock_store **ret_store,
                                                        ddblock_error *error);
@@ -107,17 +114,19 @@ typedef enum ddblock_life {
 
 /* A file of locks, for the processes of one machine. */
 typedef struct ddblock_file_options {
-    size_t size;
+    size_t size; /* The size of this struct. Its _init function sets it. */
     /* The path of the file. It is required. A missing file is created with mode 0600. */
     const char *path;
-    /* The function that receives log lines, and its first argument. By default nothing is
-     * logged. */
+    /* The function that receives log lines. By default nothing is logged. */
     ddblock_log_function log;
+    /* The first argument of the log function. What it points to is not copied, and must stay valid
+     * until the store is freed; see ddblock_store_close. */
     void *log_user;
     /* A ddblock_life. The default is DDBLOCK_LIFE_PROCESS. */
     int64_t life;
 } ddblock_file_options;
 
+/* Sets the options of a lock file to their defaults. */
 static inline void ddblock_file_options_init(ddblock_file_options *options)
 {
     memset(options, 0, sizeof(*options));

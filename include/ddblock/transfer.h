@@ -48,9 +48,9 @@ DDBLOCK_API ddblock_status ddblock_lock_adopt(ddblock_client *client, const ddbl
                                               const char *text, ddblock_lock **ret_lock,
                                               ddblock_error *error);
 
-/* ------------------------------------------------------------------ sightings */
-
-/* A process that tries a lock once and exits, such as a cron job, can pass what it has seen of the
+/* ------------------------------------------------------------------ sightings
+ *
+ * A process that tries a lock once and exits, such as a cron job, can pass what it has seen of the
  * holder (a "sighting") to the next process through a file:
  *
  *     ddblock_sighting_import(store, &id, text, NULL);   before acquiring, if there is a text
