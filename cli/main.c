@@ -66,6 +66,8 @@ static const struct habit {
     {"delete", "break"},
     {"create", "table create"},
     {"check", "doctor"},
+    {"-V", "--version"},
+    {"version", "--version"},
 };
 
 /* Returns the command that was probably meant, or NULL if no command has a similar name. */
@@ -77,6 +79,9 @@ static const char *meant_by(const char *name)
         if (strcmp(name, habits[i].name) == 0) {
             return habits[i].meant;
         }
+    }
+    if (name[0] == '-') {
+        return NULL; /* --table is an option, and not the command "table" */
     }
     suggestion_init(&suggestion, name, strlen(name));
     for (const struct command *command = commands; command->name != NULL; command++) {
@@ -92,7 +97,7 @@ static int no_such_command(const char *name)
     const char *meant = meant_by(name);
 
     (void)escape_string(shown, sizeof(shown), name);
-    if (name[0] == '-') {
+    if (meant == NULL && name[0] == '-') {
         (void)usage_error(
             &error,
             "%s: the command comes first, its options after it; ddblock --help lists the commands",

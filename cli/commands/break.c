@@ -54,7 +54,7 @@ static const struct help help = {
              "nothing if the lock has a new holder by then. A live holder keeps running until\n"
              "its next heartbeat or, if the lock is fail-closed, until it is done.\n",
     .options = break_option_table,
-    .notes = LOCATION_KEY_HELP,
+    .notes = LOCATION_SLOT_HELP "\n" LOCATION_KEY_HELP,
     .statuses =
         {
             {EXIT_DONE, "the lock was broken, or was already free"},

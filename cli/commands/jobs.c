@@ -52,10 +52,11 @@ const struct option jobs_option_table[] = {
 static const struct help help = {
     .usage = "Usage: ddblock jobs (--table NAME | --file PATH) [OPTIONS] [LOCK ...]\n"
              "\n"
-             "Shows how these jobs went, or all of them. A job is a lock that \"ddblock run\"\n"
-             "uses with --schedule, --once-per, --slot or --every. Its state is damaged,\n"
-             "paused, running, failed, overdue or ok. EXIT is the status of its last run, or\n"
-             "timeout, stopped, lost, died or skipped. A \"!\" marks every job that is overdue.\n",
+             "Shows how these scheduled jobs went, or all of them. A scheduled job is known by\n"
+             "its lock, which \"ddblock run\" uses with --schedule, --once-per, --slot or\n"
+             "--every. Its state is damaged, paused, running, failed, overdue or ok. EXIT is\n"
+             "the status of its last run, or timeout, stopped, lost, died or skipped. A \"!\"\n"
+             "marks every job that is overdue.\n",
     .options = jobs_option_table,
     .notes = LOCATION_KEY_HELP "\n" JOB_JSON_HELP,
     .statuses =

@@ -55,9 +55,9 @@ const struct option list_option_table[] = {
      "this; default 1m",
      OPTION_DURATION(struct list, patience_ms), .line_only = true},
     {"not-done-for", "DURATION",
-     "only jobs (run --once-per, --slot) that have not\n"
-     "succeeded for this long; the exit status is 1 if\n"
-     "there are any",
+     "only jobs (run --schedule, --once-per, --slot,\n"
+     "--every) that have not succeeded for this long;\n"
+     "the exit status is 1 if there are any",
      OPTION_DURATION(struct list, filter.done_since_ms), .function = count_back, .line_only = true},
     {"limit", "N", "at most N locks, up to 100000",
      OPTION_NUMBER(struct list, count_max, 1, LISTING_MAX), .line_only = true},

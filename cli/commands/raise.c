@@ -37,8 +37,8 @@ static const struct help help = {
              "from a backup: until then, resources that remember higher tokens refuse every\n"
              "holder. Held locks are skipped and reported. Do not name fail-closed locks.\n",
     .options = raise_option_table,
-    .notes = LOCATION_KEY_HELP OPTIONS_SOURCES_HELP
-    "\n"
+    .notes = LOCATION_SLOT_HELP
+    "\n" LOCATION_KEY_HELP OPTIONS_SOURCES_HELP "\n"
     "The time in seconds is high enough, unless there was more than one token a\n"
     "second for years:\n"
     "\n"

@@ -34,7 +34,7 @@ static const struct help help = {
              "Shows who holds LOCK, and whether that holder looks dead.\n"
              "For a job it also lists the last runs; in JSON they are in the member \"job\".\n",
     .options = show_option_table,
-    .notes = LOCATION_KEY_HELP "\n" LOCK_JSON_HELP "\n" JOB_JSON_HELP,
+    .notes = LOCATION_SLOT_HELP "\n" LOCATION_KEY_HELP "\n" LOCK_JSON_HELP "\n" JOB_JSON_HELP,
     .statuses =
         {
             {EXIT_DONE, "the lock was looked up, whether it is held or not"},

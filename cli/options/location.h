@@ -30,6 +30,12 @@ extern const struct option sort_option_table[]; /* --sort */
     "Write LOCK and the value of --sort as text for a key of type S, as a decimal\n"               \
     "number for N, and in base64 for B.\n"
 
+/* For the help of the commands that act on one item. */
+#define LOCATION_SLOT_HELP                                                                         \
+    "With \"run --limit\", each slot is a lock of its own: LOCK is only the first, and\n"          \
+    "the others are LOCK/2, LOCK/3 and so on. This command acts on a slot by that\n"               \
+    "name. \"ddblock list --held --prefix LOCK\" shows which slots are held.\n"
+
 /* Enough for two escaped key values and their quotes. */
 enum { LOCATION_SHOWN_SIZE = 2 * ESCAPED_SIZE + 16 };
 

@@ -27,9 +27,9 @@ void lock_json_print_with_job(FILE *stream, const ddblock_id *id, const ddblock_
     "JSON: lock, key_type, sort and sort_key_type (if there is a sort key), state\n"               \
     "(held, stale, fail-closed, free, no lock), owner, token, lease_ms,\n"                         \
     "written_unix_ms, stale, begun_unix_ms, done_unix_ms and done_slot (with\n"                    \
-    "--once-per or --slot), stopped_pid (show only: the holder of a lock in a file,\n"             \
-    "if it is stopped), waiters (with --fair), data (data_base64 if it is not UTF-8),\n"           \
-    "pause (until_unix_ms, by, reason) and defect. Members without a value are left\n"             \
-    "out. Binary keys are base64, as on the command line.\n"
+    "--schedule, --once-per or --slot), stopped_pid (show only: the holder of a lock\n"            \
+    "in a file, if it is stopped), waiters (with --fair), data (data_base64 if it is\n"            \
+    "not UTF-8), pause (until_unix_ms, by, reason) and defect. Members without a\n"                \
+    "value are left out. Binary keys are base64, as on the command line.\n"
 
 #endif

@@ -77,6 +77,8 @@ setup() {
     [ "$output" = "ddblock: --leese: there is no such option; did you mean --lease?" ]
     run -64 "$DDBLOCK" aquire
     [ "$output" = "ddblock: aquire: there is no such command; did you mean acquire?" ]
+    run -64 "$DDBLOCK" -V
+    [ "$output" = "ddblock: -V: there is no such command; did you mean --version?" ]
     run -64 "$DDBLOCK" --table locks run "$LOCK" -- true
     [[ $output == "ddblock: --table: the command comes first, its options after it"* ]]
     run -64 "$DDBLOCK" run --quatsch "$LOCK" -- true

@@ -38,6 +38,7 @@ any_token() {
 @test "the commands make a table, and find, judge, end and raise a lock" {
     use_dynamodb
     run -0 typed '$ ddblock table create'
+    run -0 typed '$ ddblock table create' # it can be repeated
     [ "$(ddblock run --table locks report -- sh -c 'echo $DDBLOCK_FENCING_TOKEN')" -gt 1700000000 ]
     ddblock run --table locks backup -- sh -c 'touch runs; exec sleep 60' 3>&- &
     holder=$!
@@ -46,7 +47,20 @@ any_token() {
         <(typed '$ ddblock show' | any_token)
     run -0 typed '$ ddblock break'
     wait "$holder" && false || [ $? -eq 76 ]
-    [ "$(shown | grep -c '^\$ ')" -eq 3 ] # all of them
+    [ "$(shown | grep -c '^\$ ')" -eq 4 ] # the next test has the fourth
+}
+
+@test "the list finds a held slot that show does not" {
+    use_dynamodb
+    ddblock table create locks
+    ddblock run --table locks --limit 2 deploy -- true
+    ddblock run --table locks deploy/2 -- sh -c 'touch runs; exec sleep 60' 3>&- &
+    holder=$!
+    in_time test -e runs
+    run -0 ddblock show --table locks deploy
+    [[ $output != *held* ]]
+    run -0 typed '$ ddblock list'
+    [[ $output == *deploy/2*held* ]]
 }
 
 @test "the tool is replaced while it runs" {

@@ -278,6 +278,11 @@ def fields_of(options: Mapping[str, Any], *tables: Table) -> list[Fields]:
                     fields[field] = convert(name, conversion, value)
                 break
         else:
+            if name in CLIENT.rows:
+                raise TypeError(
+                    f"there is no option {name!r} here; it belongs to the store, so pass it to "
+                    "ddblock.dynamodb(), ddblock.file() or ddblock.memory()"
+                )
             known = ", ".join(option for table in tables for option in table.rows)
             raise TypeError(f"there is no option {name!r}; the options are {known}")
     return structs

@@ -22,6 +22,7 @@ async def coroutine() -> None:
     ("mistake", "kind", "message"),
     [
         ("ddblock.memory(leese=1)", TypeError, "no option 'leese'.*lease"),
+        ("locks.lock('a', lease=30)", TypeError, "no option 'lease'.*belongs to the store"),
         ("ddblock.memory(lease='10')", TypeError, "lease: must be seconds"),
         ("ddblock.memory(fail_closed='false')", TypeError, "True or False"),
         ("ddblock.memory(owner='a\\0b')", ValueError, "owner.*NUL"),
