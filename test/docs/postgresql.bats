@@ -90,3 +90,16 @@ meet() {
 @test "an earlier holder waits for a later one's write, and is refused" {
     [ "$(meet 6 5)" = 'INSERT 0 0' ]
 }
+
+@test "a holder that vanishes inside a transaction does not block the next one" {
+    mkfifo "$BATS_TEST_TMPDIR/first"
+    sql <"$BATS_TEST_TMPDIR/first" &>/dev/null 3>&- &
+    exec 8>"$BATS_TEST_TMPDIR/first"
+    { echo 'BEGIN;'; block docs/fencing.md '^SET LOCAL' sql; fence vanishes 1; } >&8
+    until_there_is "state = 'idle in transaction' AND backend_xid IS NOT NULL"
+    [ "$({ echo "SET lock_timeout = '40s';"; fence vanishes 2; } | sql | tail -n 1)" = 'INSERT 0 1' ]
+    echo 'COMMIT;' >&8
+    exec 8>&-
+    wait $! && false
+    [ "$(sql --command="SELECT token FROM fences WHERE lock = 'vanishes'")" = 2 ]
+}
