@@ -18,7 +18,11 @@ int main(int argc, char **argv)
         ddblock::client client(store, ddblock::client_options().lease(10s));
         auto lock = client.acquire_within(argv[2], 1min);
 
-        for (int step = 1; step <= 3 && lock.remaining() > 1s; step++) {
+        for (int step = 1; step <= 3; step++) {
+            if (lock.remaining() < 1s) {
+                std::cerr << "first_lock: the lock is running out, so the work is unfinished\n";
+                return 76; /* the destructor releases the lock */
+            }
             /* Each write carries the token: see docs/fencing.md. */
             std::cout << "step " << step << ", token " << lock.token() << '\n';
         }
@@ -27,4 +31,5 @@ int main(int argc, char **argv)
         std::cerr << "first_lock: " << error.what() << '\n';
         return error.status_class() == DDBLOCK_CLASS_STOP ? 76 : 69;
     }
+    return 0;
 }

@@ -22,6 +22,6 @@ example_of() {
 examples_run() {
     "$1/ddblock" table create locks
     [ "$("$1/python" <(example_of README.md))" = 'token 1' ]
-    [ "$("$1/python" <(example_of bindings/python/README.md))" = $'token 1\nreport of sales with token 1\nleading' ]
+    [ "$("$1/python" <(example_of bindings/python/README.md))" = $'token 1\nreport of sales with token 1\nrefreshing' ]
     [ "$("$1/ddblock" run --table locks backup -- printenv DDBLOCK_FENCING_TOKEN)" = 2 ]
 }
