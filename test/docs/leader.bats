@@ -80,11 +80,3 @@ next_leader() {
     [ "$(sort leaders)" = "$(printf 'http://10.0.0.%d:8080\n' 5 6 7)" ]
     [ "$(cat leaders)" = "$(printf '%s\n' "$first" "$second" "$third")" ]
 }
-
-@test "the next leader follows a killed one after its lease" {
-    campaign 5
-    [ "$(next_leader none)" = http://10.0.0.5:8080 ]
-    campaign 6
-    kill -KILL "${pids[5]}"
-    [ "$(next_leader http://10.0.0.5:8080)" = http://10.0.0.6:8080 ]
-}

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
-# programs.bats - the manual's examples in Go, Java, Python and JavaScript, on DynamoDB Local.
+# programs.bats - the manual's examples in Go, Java, Python and JavaScript, on DynamoDB Local. test/recipes has
+# the outages, and the leaders.
 
 bats_require_minimum_version 1.5.0
 
@@ -29,7 +30,6 @@ start() {
 # SHORT sleeps after the release. LONG prints "warned" when it must stop, and "stopped" 1.5 s later.
 # shellcheck disable=SC2086 # into words
 holds_through_a_child() {
-    local port program
     run -0 $1
     [ "$output" = $'token 1\nreleased' ]
     [[ $(ddblock show --table locks report) == *'free (released)'* ]]
@@ -49,30 +49,7 @@ holds_through_a_child() {
     kill "$(ddblock show --table locks report | sed -n 's/^owner.*\[\([0-9]*\)]$/\1/p')"
     ddblock run --table locks --wait 1m --poll 100ms report -- grep -qx stopped log
     wait $! && false
-
-    # The outage ends right after the warning, so a release would succeed. The waiter must not start before the work stops.
-    coproc node "$ROOT/test/support/fault-proxy.js" "$AWS_ENDPOINT_URL_DYNAMODB" 3>&-
-    pids+=($!)
-    read -r port <&"${COPROC[0]}"
-    AWS_ENDPOINT_URL_DYNAMODB=http://127.0.0.1:$port start $2
-    program=$!
-    in_time grep -qx 'token 6' log
-    ddblock run --table locks --wait 1m --poll 100ms report -- grep -qx stopped log 3>&- &
-    pids+=($!)
-    echo 'on * 1+ reset' >&"${COPROC[1]}"
-    in_time grep -qx warned log
-    echo clear >&"${COPROC[1]}"
-    wait $!
-    wait "$program" && false
-    grep 'status 76' log
-
-    # The outage lasts. The work stops before the waiter takes the lock over.
-    AWS_ENDPOINT_URL_DYNAMODB=http://127.0.0.1:$port start $2
-    in_time grep -qx 'token 8' log
-    echo 'on * 1+ stall' >&"${COPROC[1]}"
-    ddblock run --table locks --wait 1m report -- grep -qx stopped log
-    wait $! && false
-    grep -A 9 -x stopped log | grep 'may stay locked'
+    grep status log
 }
 
 @test "other-languages.md: Go" {
@@ -99,20 +76,11 @@ holds_through_a_child() {
     holds_through_a_child 'java -cp short Report' 'java -cp long Report'
 }
 
-# leads_until_broken COMMAND…: a program that campaigns as "web1", and prints who leads.
-leads_until_broken() {
-    start "$@"
-    in_time grep -qx 'web1 leads with token 1' log
-    ddblock break --yes --table locks leader
-    in_time grep -qx stopped log
-    wait $! || true
-}
-
 python() {
     PYTHONPATH=${DDBLOCK_RELEASE%/cli/ddblock}/bindings/python exec "$ROOT/build/venv/test/bin/python" -u "$@"
 }
 
-@test "Python: a fenced write, and a leader" {
+@test "Python: a fenced write" {
     [ -e "$DDBLOCK_RELEASE" ] || skip 'there is no release build'
     export AWS_DEFAULT_REGION=$AWS_REGION
     ddblock table create reports
@@ -121,28 +89,14 @@ python() {
     sed -i 's/^    put = /    __import__("os").system("ddblock break --yes --table locks report")\n&/' write.py
     run -1 python write.py
     [[ $output == *TransactionCanceledException* ]]
-
-    cat >lead.py <<PYTHON
-import asyncio, ddblock
-locks = ddblock.dynamodb("locks")
-async def serve(token):
-    print(locks.show("leader").data.decode(), "leads with token", token)
-    try:
-        await asyncio.sleep(3600)
-    finally:
-        print("stopped")
-$(block docs/leader-election.md campaign python)
-asyncio.run(campaign(locks, "web1"))
-PYTHON
-    leads_until_broken python lead.py
 }
 
-@test "Node.js: a fenced write, and a leader" {
+@test "Node.js: a fenced write" {
     node_setup
     mkdir node_modules
     ln -s "$DDBLOCK_NODE_PACKAGE" node_modules/ddblock
     ln -s "$ROOT/bindings/node/test/node_modules/@aws-sdk" node_modules/
-    block README.md FailOpen js | sed '/^await/,$d' | tee write.mjs >lead.mjs
+    block README.md FailOpen js | sed '/^await/,$d' >write.mjs
     ddblock table create reports
     cat >>write.mjs <<JS
 import { execSync } from "child_process";
@@ -154,17 +108,6 @@ JS
     sed -i 's/^    const put = /    execSync("ddblock break --yes --table locks report");\n&/' write.mjs
     run -1 with_addon node write.mjs
     [[ $output == *TransactionCanceledException* ]]
-
-    cat >>lead.mjs <<JS
-async function serve(token, signal) {
-    console.log((await client.showLock("leader")).data, "leads with token", token);
-    await new Promise(resolve => signal.addEventListener("abort", resolve));
-    console.log("stopped");
-}
-$(block docs/leader-election.md campaign js)
-await campaign(client, "web1");
-JS
-    leads_until_broken with_addon node lead.mjs
 }
 
 @test "table.md: CDK makes the table and the policy of the tool's templates" {

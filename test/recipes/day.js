@@ -1,0 +1,237 @@
+/* day.js - several copies of one recipe, each with its own empty home and its own proxy to one table.
+ *
+ * The copies append lines such as "a works" to one journal, which therefore has their true order. The work is the same in
+ * every language (hosts/). It notes "begins", then "works" four times a second, and "finishes" once there is a file
+ * ../finish. It fails if there is a file "fail". Asked to stop, it works on for 1.5 s. That time counts from its last
+ * step before the request, so that a busy machine does not make it overrun its grace.
+ *
+ * A copy's outcome is its exit status. A library's host does not exit, and notes "succeeds" or "fails" instead. */
+"use strict";
+
+const assert = require("assert");
+const crypto = require("crypto");
+const { once } = require("events");
+const fs = require("fs");
+const http = require("http");
+const path = require("path");
+
+const { forward, perform, readBody, sleep } = require("../support/faults");
+const { DDBLOCK, start } = require("../support/tap");
+
+const ENDPOINT = process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT;
+
+class Copy
+{
+    /** @type {"none" | "stall" | "reset"} What happens to its requests; see support/faults.js. */
+    fault = "none";
+    faultEndsAtRelease = false;
+    wasAnswered = false;
+    hasReleased = false;
+    wasSignalled = false;
+    output = "";
+
+    /** @param {Day} day @param {string} name */
+    constructor(day, name)
+    {
+        this.day = day;
+        this.name = name;
+        this.home = path.join(day.directory, name);
+        this.proxy = http.createServer({ keepAliveTimeout: 0 },
+            (request, response) => this.relay(request, response).catch(() => request.socket.destroy()));
+    }
+
+    async start()
+    {
+        fs.mkdirSync(this.home);
+        for (const file of fs.readdirSync(this.day.programs))
+        {
+            fs.symlinkSync(path.join(this.day.programs, file), path.join(this.home, file));
+        }
+        await once(this.proxy.listen(0, "127.0.0.1"), "listening");
+        const env = {
+            ...this.day.env,
+            HOME: this.home,
+            TMPDIR: this.home,
+            COPY: this.name,
+            ADDRESS: this.name,
+            AWS_ENDPOINT_URL_DYNAMODB: `http://127.0.0.1:${this.proxy.address().port}`
+        };
+
+        this.child = start("./start", [], { cwd: this.home, env, detached: true });
+        this.child.stderr.on("data", text => this.output += text);
+    }
+
+    /** @param {http.IncomingMessage} request @param {http.ServerResponse} response */
+    async relay(request, response)
+    {
+        const body = await readBody(request);
+
+        if (body.includes("SET leaseDurationMs = :released"))
+        {
+            this.hasReleased = true;
+            this.fault = this.faultEndsAtRelease ? "none" : this.fault;
+        }
+        await perform(this.fault, 0, response, () => forward(new URL(ENDPOINT), request, body));
+        this.wasAnswered = true;
+    }
+
+    /** @param {NodeJS.Signals} signal */
+    kill(signal)
+    {
+        this.wasSignalled = this.child.kill(signal);
+        if (signal === "SIGKILL" && this.day.recipe.isContainer)
+        {
+            this.killAll();
+        }
+    }
+
+    /* Some of its processes are orphans in sessions of their own, so they are recognised by their directory. */
+    killAll()
+    {
+        for (const pid of fs.readdirSync("/proc").filter(Number))
+        {
+            try
+            {
+                if (fs.readlinkSync(`/proc/${pid}/cwd`) === this.home)
+                {
+                    process.kill(Number(pid), "SIGKILL");
+                }
+            }
+            catch
+            {
+                /* It has ended, or belongs to another user. */
+            }
+        }
+    }
+
+    /** @param {string} what @returns {boolean} */
+    noted(what)
+    {
+        return this.day.journal.includes(`${this.name} ${what}`);
+    }
+
+    get hasSucceeded()
+    {
+        return this.child.exitCode === 0 || this.noted("succeeds");
+    }
+
+    get hasEnded()
+    {
+        return this.child.exitCode !== null || this.child.signalCode !== null || this.hasSucceeded || this.noted("fails");
+    }
+}
+
+class Day
+{
+    /** @type {Copy[]} */
+    copies = [];
+    /** @type {string[]} */
+    journal = [];
+
+    /** @param {import("./recipes").Recipe} recipe @param {string} programs The directory in which it was built. */
+    constructor(recipe, programs)
+    {
+        this.recipe = recipe;
+        this.programs = programs;
+        this.leaseMs = recipe.leaseMs ?? 10000;
+        this.directory = fs.realpathSync(fs.mkdtempSync(`${programs}-`));
+        /* Hardly more than under cron. DynamoDB Local keeps the tables of different access keys apart. */
+        this.env = {
+            PATH: `${programs}:${process.env.PATH}`,
+            HOME: this.directory,
+            ASAN_OPTIONS: process.env.ASAN_OPTIONS,
+            LSAN_OPTIONS: process.env.LSAN_OPTIONS,
+            UBSAN_OPTIONS: process.env.UBSAN_OPTIONS,
+            DDBLOCK_CONFIG: "/dev/null",
+            AWS_EC2_METADATA_DISABLED: "true",
+            AWS_ENDPOINT_URL_DYNAMODB: ENDPOINT,
+            AWS_REGION: "us-east-1",
+            AWS_ACCESS_KEY_ID: `RECIPES${crypto.randomBytes(8).toString("hex")}`,
+            AWS_SECRET_ACCESS_KEY: "made-up"
+        };
+        this.touch("journal");
+    }
+
+    async createTable()
+    {
+        const { status, output } = await start(DDBLOCK, ["table", "create", "locks"], { env: this.env }).ended;
+
+        assert.strictEqual(status, 0, output);
+    }
+
+    /** @param {string} file */
+    touch(file)
+    {
+        fs.writeFileSync(path.join(this.directory, file), "");
+    }
+
+    /** @returns {Promise<Copy>} */
+    async startCopy()
+    {
+        const copy = new Copy(this, String.fromCharCode("a".charCodeAt(0) + this.copies.length));
+
+        await copy.start();
+        this.copies.push(copy);
+        return copy;
+    }
+
+    readJournal()
+    {
+        this.journal = fs.readFileSync(path.join(this.directory, "journal"), "utf8").split("\n").slice(0, -1);
+    }
+
+    /** Waits until the condition returns something, and returns that.
+     * @template T @param {string} what @param {() => T | Promise<T>} condition @returns {Promise<T>} */
+    async until(what, condition)
+    {
+        const deadline = performance.now() + 3 * this.leaseMs + 60000;
+
+        for (;;)
+        {
+            this.readJournal();
+            const result = await condition();
+
+            if (result)
+            {
+                return result;
+            }
+            assert(performance.now() < deadline, `waited in vain until ${what}`);
+            await sleep(250);
+        }
+    }
+
+    /** Returns the first line of a copy that works after another has begun. @returns {string | undefined} */
+    overlap()
+    {
+        let holder;
+
+        return this.journal.find(line =>
+        {
+            const [name, what] = line.split(" ");
+
+            holder = what === "begins" ? name : holder;
+            return what === "works" && name !== holder;
+        });
+    }
+
+    /** @returns {string} */
+    describe()
+    {
+        return [
+            `journal: ${this.journal.filter((line, i) => line !== this.journal[i - 1]).join(", ")}`,
+            ...this.copies.map(({ name, child, output }) =>
+                `copy ${name} (${child.exitCode ?? child.signalCode ?? "running"}):\n${output}`)
+        ].join("\n");
+    }
+
+    end()
+    {
+        for (const copy of this.copies)
+        {
+            copy.killAll();
+            copy.proxy.close().closeAllConnections();
+        }
+    }
+}
+
+module.exports = { Copy, Day, ENDPOINT };

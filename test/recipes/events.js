@@ -1,0 +1,110 @@
+/* events.js - what can happen to a recipe. Each event begins with one copy at work, and a second one that waits or has
+ * skipped. It returns the copy that is at work afterwards. */
+"use strict";
+
+const assert = require("assert");
+
+const { sleep } = require("../support/faults");
+
+/** @typedef {import("./day").Day} Day */
+/** @typedef {import("./day").Copy} Copy */
+
+/** Waits until the work begins again, and returns the copy that does it. Only a recipe that relies on its next start
+ * gets one.
+ * @param {Day} day @param {Copy} holder @returns {Promise<Copy>} */
+function resumption(day, holder)
+{
+    const from = day.journal.length;
+    let nextStart = 0;
+
+    return day.until("the work resumes", async () =>
+    {
+        const line = day.journal.slice(from).find(line => line.endsWith(" begins"));
+
+        if (line === undefined && day.recipe.isStartedAgain && performance.now() > nextStart &&
+            day.copies.every(copy => copy === holder || copy.hasEnded))
+        {
+            nextStart = performance.now() + day.leaseMs / 2;
+            await day.startCopy();
+        }
+        return day.copies.find(copy => line === `${copy.name} begins`);
+    });
+}
+
+/** @type {Record<string, (day: Day, holder: Copy, waiter: Copy) => Promise<Copy>>} */
+const EVENTS = {
+    /* The waiter takes over, and is killed too. That leaves only a new copy, which has seen nothing. */
+    async kill(day, holder)
+    {
+        holder.kill("SIGKILL");
+        const next = await resumption(day, holder);
+
+        if (next !== day.copies[1])
+        {
+            return next;
+        }
+        next.kill("SIGKILL");
+        await day.startCopy();
+        return resumption(day, next);
+    },
+
+    /* Nobody reaches the table for longer than a lease. */
+    async outage(day, holder, waiter)
+    {
+        holder.fault = waiter.fault = "reset";
+        await sleep(day.leaseMs + 2000);
+        holder.fault = waiter.fault = "none";
+        return resumption(day, holder);
+    },
+
+    /* Only the holder's requests vanish, so the waiter takes over as early as it can. */
+    async "outage-of-holder"(day, holder)
+    {
+        holder.fault = "stall";
+        const next = await resumption(day, holder);
+
+        holder.fault = "none";
+        return next;
+    },
+
+    /* The holder gives up its work, but then its release gets through. */
+    async "outage-until-release"(day, holder)
+    {
+        holder.fault = "reset";
+        holder.faultEndsAtRelease = true;
+        const next = await resumption(day, holder);
+
+        holder.fault = "none";
+        return next;
+    },
+
+    async "term-holding"(day, holder)
+    {
+        holder.kill("SIGTERM");
+        const next = await resumption(day, holder);
+
+        await day.until("the holder ends", () => holder.hasEnded);
+        assert(holder.hasReleased || day.recipe.diesOfSigterm || day.recipe.usesFile, "the lock was left to expire");
+        return next;
+    },
+
+    async "term-waiting"(day, holder, waiter)
+    {
+        waiter.kill("SIGTERM");
+        await day.until("the waiter ends", () => waiter.hasEnded);
+        await day.startCopy();
+        return holder;
+    },
+
+    async failure(day, holder)
+    {
+        day.touch(`${holder.name}/fail`);
+        const next = await resumption(day, holder);
+
+        await day.until("the holder ends", () => holder.hasEnded);
+        assert(holder.hasReleased || day.recipe.usesFile, "the lock was left to expire");
+        return next;
+    }
+};
+
+module.exports = { EVENTS };

@@ -1,0 +1,145 @@
+/* recipes.js - the recipes of the manual and the examples. Each keeps its own options and lease. Only its work is
+ * replaced, and an example on a lock file gets a table, so that it can have an outage. */
+"use strict";
+
+const { block, edit, excerpt, go, java, native, node, python, read, script } = require("./build");
+
+/** @typedef {object} Recipe
+ * @property {() => import("./build").Build} build
+ * @property {number} [leaseMs] Its lease, unless that is 10 s.
+ * @property {string} [needs] A program without which it is skipped.
+ * @property {string[]} [events] Its events, if another recipe stands for it in the rest.
+ * @property {boolean} [usesFile] Its locks are in a file, so it has no outages.
+ * @property {boolean} [isContainer] All its processes die with the first one.
+ * @property {boolean} [isStartedAgain] It waits briefly or not at all, and relies on its next start.
+ * @property {boolean} [skipsIfBusy] It succeeds without working while another copy has the lock.
+ * @property {boolean} [skipsIfDone] It succeeds without working once another copy has finished.
+ * @property {boolean} [campaigns] It outlasts an outage, and succeeds if it resigns on SIGTERM.
+ * @property {boolean} [diesOfSigterm] It has no handler, so its lock expires.
+ * @property {{events: RegExp, page: string, says: string}[]} [overlaps] Where it may overlap, as its page must admit. */
+
+const LEADERS = "docs/leader-election.md";
+const MIGRATIONS = "docs/database-migrations.md";
+const CRON_JOB = "examples/kubernetes/cronjob.yaml";
+
+/* Replacements for programs in C and C++. */
+const ENDLESS = ["step <= 3", "work_goes_on()"];
+const STEP = [/(printf\(|std::cout << )"step .*/, "if (!work_step(step)) return 1;"];
+
+/** The first "ddblock run" in a file that has this option or word.
+ * @param {string} file @param {string} word @returns {() => import("./build").Build} */
+function command(file, word)
+{
+    return () => script(`exec ${excerpt(file, new RegExp(`ddblock run .*${word}.* -- .*`))}`
+        .replace(/ -- (echo|sh -c 'echo) .*/, " -- work"));
+}
+
+/** @type {Record<string, Recipe>} */
+const COMMAND_RECIPES = {
+    cronjob: {
+        build: () => script(`DDBLOCK_TABLE=locks DDBLOCK_LEASE=${excerpt(CRON_JOB, /(?<=DDBLOCK_LEASE\s+value: ).*/)} ` +
+            `exec${excerpt(CRON_JOB, /(?<=command:)[^]*/).replace(/\s+- /g, " ")}`),
+        leaseMs: 60000, isContainer: true, isStartedAgain: true, skipsIfBusy: true
+    },
+    schedule: { build: command("docs/jobs.md", "--wait 2h"), leaseMs: 60000, skipsIfDone: true },
+    "nightly-service": {
+        build: command("examples/systemd/nightly.service", "--schedule"),
+        leaseMs: 60000, skipsIfDone: true, events: ["term-holding", "failure"]
+    },
+    "entry-point": {
+        build: () => script(`set -- true\n${block(MIGRATIONS, "exec \"$@\"")}`),
+        leaseMs: 30000, isContainer: true
+    },
+    "init-container": {
+        build: () => script(`exec ${excerpt(MIGRATIONS, /(?<=command: \[).*(?=\])/).replaceAll(",", "")}`),
+        leaseMs: 30000, events: ["term-holding", "failure"]
+    },
+    run: { build: command("README.md", "nightly-build") },
+    service: { build: command(LEADERS, "--service") },
+    "report-service": { build: command("examples/systemd/report.service", "--service"), leaseMs: 15000, events: ["kill"] },
+    "self-locking": { build: () => script(`${block("docs/scripts.md", "LOCKED")}work`), events: ["kill", "term-holding"] },
+    "no-wait": { build: command("man/ddblock.1", "--no-wait"), isStartedAgain: true, events: ["kill"] },
+    "no-wait-file": { build: command("docs/jobs.md", "--file"), isStartedAgain: true, usesFile: true },
+    file: { build: command("man/ddblock.1", "--file"), usesFile: true },
+    fair: { build: command("docs/sharing.md", "--fair") },
+    exclusive: { build: command("docs/sharing.md", "--exclusive") },
+    also: { build: command("docs/sharing.md", "--also") },
+    /* The first copy has only the last lock, so the second holds the others while it waits, and loses them. */
+    "also-partly-held": {
+        build: () => script("[ $COPY != a ] || exec ddblock run --table locks storage -- work\n" +
+            COMMAND_RECIPES.also.build().files.start),
+        isStartedAgain: true, events: ["outage"]
+    },
+    "ci-step": {
+        build: () => script(edit(excerpt("docs/scripts.md", /(?<=- run: ).*ddblock run .*/), ["./deploy.sh", "true"]))
+    },
+    /* It stands for the CI job with several steps, which test/docs/scripts.bats cancels. */
+    "hold-file": {
+        build: () => script(edit(block("docs/scripts.md", "mktemp"), ["./second-part.sh", "true"])),
+        overlaps: [
+            { events: /outage/, page: "docs/scripts.md", says: "The current step continues" },
+            { events: /kill|term-holding/, page: "docs/scripts.md", says: "the current step continues without it" }
+        ]
+    }
+};
+
+const LAMBDA = {
+    isStartedAgain: true, diesOfSigterm: true,
+    overlaps: [{ events: /outage/, page: "docs/lambda.md", says: "another invocation may run beside it" }]
+};
+
+/** @type {Record<string, Recipe>} */
+const LIBRARY_RECIPES = {
+    c: { build: () => native("c", edit(block("README.md", "int main"), ENDLESS, STEP)), diesOfSigterm: true },
+    cpp: {
+        build: () => native("cpp", edit(read("examples/first_lock.cpp"), ENDLESS, STEP, ["store::file", "store::dynamodb"]),
+            "locks backup"),
+        diesOfSigterm: true
+    },
+    "cpp-leader": { build: () => native("cpp", block(LEADERS, "int main")), campaigns: true },
+    "event-loop": {
+        build: () => native("c", edit(read("examples/loops/job.c") + read("examples/loops/poll.c"),
+            [/(?<=ddblock_|open_)file/g, "dynamodb"], ["options.path", "options.lock_table"],
+            [/printf\("step [^;]*;/, `job->steps = 0;
+                if (!work_step(job->step)) job_stop(job); else if (!work_goes_on()) job->steps = job->step;`]), "locks")
+    },
+    python: {
+        build: () => python(edit(block("README.md", "locks.lock("), ["held.check()", "work(held.check)"])),
+        diesOfSigterm: true
+    },
+    "python-daily": {
+        build: () => python(edit(block("bindings/python/README.md", "once_per"),
+            [/^locks.create_table[^@]*/m, ""], [/(?<=^report\("sales"\))[^]*/m, ""], [/(\S+\.check)\(\)/, "work($1)"])),
+        diesOfSigterm: true, skipsIfDone: true
+    },
+    "python-lambda": {
+        build: () => python(edit(block("docs/lambda.md", "def handler"), ["from orders import ship", "ship = lambda *_: work()"]) +
+            "handler({'order': 'one'}, None)"),
+        ...LAMBDA
+    },
+    "python-leader": { build: () => python(block(LEADERS, "def campaign")), campaigns: true },
+    node: {
+        build: () => node(edit(block("README.md", "withLock"), [/\S+throwIfAborted\(\)/, "await work(() => $&)"])),
+        diesOfSigterm: true
+    },
+    "node-from-npm": {
+        build: () => node(edit(block("docs/migrating-from-node.md", "acquireLock"),
+            ["dynamodb-lock-client", "ddblock"], ["mylocks", "id"], [/\S+throwIfAborted\(\)/, "await work(() => $&)"],
+            ["region:", "endpoint: process.env.AWS_ENDPOINT_URL_DYNAMODB, $&"])),
+        diesOfSigterm: true, isStartedAgain: true
+    },
+    "node-lambda": {
+        build: () => node(edit(block("docs/lambda.md", "exports.handler"), [/require\("..orders.js"\)/, "{ ship: () => work() }"]) +
+            "exports.handler({ order: 'one' });"),
+        ...LAMBDA, events: ["kill", "outage-of-holder"]
+    },
+    "node-leader": {
+        build: () => node(edit(block("bindings/node/README.md", "new FailOpen"), [/^await[^]*/m, ""]) +
+            block(LEADERS, "function campaign")),
+        campaigns: true
+    },
+    go: { build: () => go(block("docs/other-languages.md", "package main")), needs: "go" },
+    java: { build: () => java(block("docs/other-languages.md", "class Report")), needs: "javac" }
+};
+
+module.exports = { RECIPES: { ...COMMAND_RECIPES, ...LIBRARY_RECIPES } };
