@@ -97,10 +97,7 @@ static ddblock_status read_options(const ddblock_acquire_options *options,
                           "wait_ms is %lld, but must be at least 0, or DDBLOCK_AUTO",
                           (long long)ret_own->wait_ms);
     }
-    if (ret_own->take_over_wait_ms == DDBLOCK_AUTO) {
-        ret_own->take_over_wait_ms = job_cause_of(ret_own) != 0 ? DDBLOCK_TAKE_OVER_WAIT_MS : 0;
-    }
-    if (ret_own->take_over_wait_ms < 0) {
+    if (ret_own->take_over_wait_ms < 0 && ret_own->take_over_wait_ms != DDBLOCK_AUTO) {
         return status_set(error, DDBLOCK_INVALID,
                           "take_over_wait_ms is %lld, but must be at least 0",
                           (long long)ret_own->take_over_wait_ms);
@@ -134,6 +131,14 @@ static ddblock_status acquire_options(const ddblock_acquire_options *options,
     return status == DDBLOCK_OK ? status : option_names_translate(status, error);
 }
 
+/* Sets how long a job or the tool waits for a dead holder. Each of their starts may be a new
+ * process that remembers nothing, so a single start must be able to watch a whole lease. */
+static void be_patient(struct machine_params *params)
+{
+    params->take_over = duration_from_ms(DDBLOCK_TAKE_OVER_WAIT_MS);
+    params->patient = true;
+}
+
 static struct lock_terms terms_of(const struct ddblock_client *client,
                                   const ddblock_acquire_options *own, bool blocking)
 {
@@ -144,7 +149,6 @@ static struct lock_terms terms_of(const struct ddblock_client *client,
         .timeout =
             own->wait_ms == DDBLOCK_FOREVER ? DURATION_FOREVER : duration_from_ms(own->wait_ms),
         .retry_count = client->retry_count,
-        .take_over = duration_from_ms(own->take_over_wait_ms),
         .run = {own->once_at_unix_ms, own->once_per_ms, own->once_slot, own->at_most_once != 0},
         .fair = own->fair != 0,
         .keep_trying = own->keep_trying != 0 && own->wait_ms > 0,
@@ -157,6 +161,11 @@ static struct lock_terms terms_of(const struct ddblock_client *client,
                 own->once_per_ms > client->config.forget_ms / 2,
     };
 
+    if (own->take_over_wait_ms != DDBLOCK_AUTO) {
+        params.take_over = duration_from_ms(own->take_over_wait_ms);
+    } else if (job != 0) {
+        be_patient(&params);
+    }
     /* A run with the option "again" neither checks nor writes the marks of earlier runs. */
     if (own->again != 0) {
         params.run = (struct once_run){.due_unix_ms = own->once_at_unix_ms};
@@ -252,7 +261,7 @@ ddblock_status ddblock_id_slot(const ddblock_id *id, uint32_t slot,
 }
 
 /* Starts to acquire a group of locks. A job's options, such as once_per_ms, are allowed only if the
- * group has at most once_count locks. */
+ * group has at most once_count locks. The schedule is NULL unless the caller is the tool. */
 static ddblock_status start_group(ddblock_client *client, const ddblock_id *ids, size_t count,
                                   const ddblock_acquire_options *options, size_t once_count,
                                   const struct job_schedule *schedule, int64_t alarm_ms,
@@ -282,6 +291,9 @@ static ddblock_status start_group(ddblock_client *client, const ddblock_id *ids,
         return status;
     }
     terms = terms_of(client, &own, true);
+    if (schedule != NULL) {
+        be_patient(&terms.params);
+    }
     terms.schedule = schedule;
     terms.gaps.alarm_ms = alarm_ms;
     return group_start(client, ids, count, &terms, ret_group, error);

@@ -70,6 +70,11 @@ ddblock_status ddblock_show_job(ddblock_store *store, const ddblock_id *id, ddbl
     return scheduled_show(store, id, ret_info, ret_job, &schedule, error);
 }
 
+bool scheduled_awaits_take_over(ddblock_lock *lock)
+{
+    return lock_awaits_take_over(lock);
+}
+
 struct job_schedule scheduled_found(ddblock_lock *lock)
 {
     return lock_job_found(lock);

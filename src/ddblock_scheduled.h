@@ -1,5 +1,5 @@
-/* ddblock_scheduled.h - what the tool needs for --schedule beyond the public functions. The shared
- * library does not export these, since programs have no cron expressions. */
+/* ddblock_scheduled.h - what the tool needs beyond the public functions, mostly for --schedule. The
+ * shared library does not export these, since programs have no cron expressions. */
 #ifndef DDBLOCK_SCHEDULED_H
 #define DDBLOCK_SCHEDULED_H
 
@@ -9,11 +9,14 @@
 /* Like ddblock_group_start, but the run also records its schedule, unless schedule->id is 0.
  * alarm_ms is how long after this run's due time the job becomes late, or 0 if the next scheduled
  * time decides that (see struct job_gaps). The schedule must stay valid until the group is
- * closed. */
+ * closed. Every such acquisition waits for a dead holder as long as a job does by default. */
 ddblock_status scheduled_group_start(ddblock_client *client, const ddblock_id *ids, size_t count,
                                      const ddblock_acquire_options *options,
                                      const struct job_schedule *schedule, int64_t alarm_ms,
                                      ddblock_group **ret_group, ddblock_error *error);
+
+/* True if the acquisition's timeout has passed, but it waits on to take over from a dead holder. */
+bool scheduled_awaits_take_over(ddblock_lock *lock);
 
 /* Returns the schedule that was stored in the job's item before this run wrote its own. */
 struct job_schedule scheduled_found(ddblock_lock *lock);

@@ -210,7 +210,8 @@ export interface AcquireLocksOptions {
      * not wait for a live holder, but does wait for one that looks dead, unless takeOverWaitMs is 0 too. */
     readonly waitMs?: number;
     /** How much longer to wait if the holder looks dead. A takeover needs as long as that holder's lease. The default
-     * is 60000 with waitMs or for a job, and otherwise 0. */
+     * is 60000 with waitMs or for a job, and otherwise 0. A job adds its own lease to that default once the holder has
+     * been silent for two leases. */
     readonly takeOverWaitMs?: number;
     /** How many can hold the lock at once, 1 to 50; by default 1. */
     readonly limit?: number;

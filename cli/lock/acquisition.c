@@ -79,7 +79,6 @@ static ddblock_status start(struct wait *wait, size_t count, ddblock_error *erro
         wait->locks[i].had_sighting = sightings_load(session, wait->locks[i].location);
     }
     options.wait_ms = left_ms(wait);
-    options.take_over_wait_ms = DDBLOCK_TAKE_OVER_WAIT_MS;
     options.keep_trying = 1;
     if (options.once_at_unix_ms == 0) {
         options.once_at_unix_ms = session->begun_unix_ms;

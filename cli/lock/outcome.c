@@ -33,7 +33,38 @@ void outcome_acquired(const struct acquisition *acquisition, int64_t waited_ms)
     }
 }
 
-/* Reports who has the lock and, if the holder is probably dead, when a run can take it over. */
+/* Reports a holder that is probably dead, and what can be done. --quiet does not hide this, because
+ * otherwise nobody might notice that the job no longer runs. */
+static void report_dead_holder(const struct acquisition *acquisition, const ddblock_info *holder,
+                               const char *cause, const char *dead)
+{
+    const struct lock_options *options = acquisition->session->lock_options;
+    const char *shown = acquisition->location->shown;
+    bool recovers =
+        holder->lease_duration_ms <= options->client.lease_duration_ms + DDBLOCK_TAKE_OVER_WAIT_MS;
+    char who[HOLDER_TEXT_SIZE];
+    char lease[DURATION_TEXT_SIZE];
+
+    if (options->acquire.limit > 1 && !options->acquire.exclusive) {
+        /* The cause may name the holder of another slot. */
+        say_event(MESSAGE_BLOCKED, "%s: %s; a slot of %s was %s", shown, cause,
+                  holder_text(who, sizeof(who), holder), dead);
+    } else {
+        say_event(MESSAGE_BLOCKED, "%s: %s; %s", shown, cause, dead);
+    }
+    say_event(MESSAGE_WARNING,
+              "%s: %s, give a run a --wait of more than %s, or use \"ddblock break\" if you know "
+              "that the holder is dead",
+              shown,
+              recovers
+                  ? "once the holder has been silent for two leases, a run waits to take over. "
+                    "To get the lock sooner"
+                  : "runs do not wait out a lease that is so much longer than their --lease. "
+                    "To get the lock",
+              duration_text(lease, holder->lease_duration_ms));
+}
+
+/* Reports who has the lock. */
 static int report_holder(const struct acquisition *acquisition, const ddblock_error *error)
 {
     char dead[DEAD_TEXT_SIZE];
@@ -49,11 +80,10 @@ static int report_holder(const struct acquisition *acquisition, const ddblock_er
                                                                     : MESSAGE_NOT_ACQUIRED,
                   "%s is %s", acquisition->location->shown,
                   pause_text(pause, &holder, clock_wall_ms()));
-    } else if (!scheduled_report_busy(acquisition, &holder, error->message)) {
-        say_event(MESSAGE_NOT_ACQUIRED, "%s: %s%s%s", acquisition->location->shown, error->message,
-                  looks_dead ? "; " : "", dead);
     } else if (looks_dead) {
-        say_event(MESSAGE_NOT_ACQUIRED, "%s: %s", acquisition->location->shown, dead);
+        report_dead_holder(acquisition, &holder, error->message, dead);
+    } else if (!scheduled_report_busy(acquisition, &holder, error->message)) {
+        say_event(MESSAGE_NOT_ACQUIRED, "%s: %s", acquisition->location->shown, error->message);
     }
     return acquisition->session->lock_options->conflict_status;
 }

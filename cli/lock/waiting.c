@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "ddblock_scheduled.h"
 #include "inspect/holder.h"
 #include "inspect/paused.h"
 #include "lock/nesting.h"
@@ -21,6 +22,13 @@ enum { QUIET_MS = 300 };
 /* Without a terminal, progress lines are printed often enough that the job does not seem to hang,
  * but not so often that they fill its log. */
 enum { FIRST_LINE_MS = 3000, SECOND_LINE_MS = 60000, LINE_EVERY_MS = 300000 };
+
+enum { LINE_SIZE = LOCATION_SHOWN_SIZE + PAUSE_TEXT_SIZE + 128 };
+
+static int64_t next_line_ms(int64_t waited_ms)
+{
+    return waited_ms < SECOND_LINE_MS ? SECOND_LINE_MS : waited_ms + LINE_EVERY_MS;
+}
 
 void waiting_init(struct waiting *waiting, const struct location *location, int64_t timeout_ms,
                   int64_t holders, bool line)
@@ -186,7 +194,7 @@ static char *describe(const struct waiting *waiting, ddblock_lock *lock, char *l
 
         (void)snprintf(line, size, "waiting for %s%s: %s%s", waiting->location->shown,
                        waiting->limit, place, pause_text(pause, &latest, clock_wall_ms()));
-    } else if (waiting->holder_seen && waiting->ahead <= 0 &&
+    } else if (waiting->holder_seen && (waiting->ahead <= 0 || scheduled_awaits_take_over(lock)) &&
                waiting_dead_text(dead, sizeof(dead), lock, "taking over")[0] != '\0') {
         (void)snprintf(line, size, "waiting for %s%s: %sheld by %s, %s", waiting->location->shown,
                        waiting->limit, place, holder_text(holder, sizeof(holder), &waiting->holder),
@@ -220,27 +228,30 @@ static void write_over(struct waiting *waiting, char *line)
     waiting->line_stands = true;
 }
 
-/* True if --wait has run out, but the wait continues because the holder looks dead. With a limit,
- * the wait also continues briefly while the other slots are tried, which is not worth reporting. */
-static bool waits_for_dead_holder(const struct waiting *waiting, ddblock_lock *lock,
-                                  int64_t waited_ms)
+/* Says that --wait has run out, but that the wait continues because the holder looks dead. If that
+ * takes more than a minute, the job would seem to hang, so even --quiet does not hide the line. */
+static void announce_take_over(struct waiting *waiting, ddblock_lock *lock)
 {
-    char dead[DEAD_TEXT_SIZE];
+    bool is_long = ddblock_lock_take_over_ms(lock) > DDBLOCK_TAKE_OVER_WAIT_MS;
+    char line[LINE_SIZE];
 
-    return waiting->holder_seen &&
-           waited_ms - (waiting->limit[0] != '\0' ? QUIET_MS : 0) >= waiting->timeout_ms &&
-           waiting_dead_text(dead, sizeof(dead), lock, "")[0] != '\0';
+    if (waiting->holder_seen && waiting_dead_text(line, sizeof(line), lock, "")[0] != '\0') {
+        say_event(is_long ? MESSAGE_LONG_WAIT : MESSAGE_STILL_WAITING, "%s",
+                  describe(waiting, lock, line, sizeof(line)));
+        waiting->timeout_ms = INT64_MAX;
+        waiting->next_ms = next_line_ms(waiting_ms(waiting));
+    }
 }
 
 void waiting_show(struct waiting *waiting, ddblock_lock *lock)
 {
-    char line[LOCATION_SHOWN_SIZE + PAUSE_TEXT_SIZE + 128];
+    char line[LINE_SIZE];
     int64_t waited_ms = waiting_ms(waiting);
 
     note_holder(waiting, lock);
-    if (waits_for_dead_holder(waiting, lock, waited_ms)) {
-        waiting->timeout_ms = INT64_MAX;
-        waiting->next_ms = 0;
+    if (!waiting->on_terminal && waiting->timeout_ms != INT64_MAX &&
+        scheduled_awaits_take_over(lock)) {
+        announce_take_over(waiting, lock);
     }
     if (waiting->on_terminal) {
         if (waited_ms >= QUIET_MS) {
@@ -248,7 +259,7 @@ void waiting_show(struct waiting *waiting, ddblock_lock *lock)
         }
     } else if (waited_ms >= waiting->next_ms) {
         say_event(MESSAGE_STILL_WAITING, "%s", describe(waiting, lock, line, sizeof(line)));
-        waiting->next_ms = waited_ms < SECOND_LINE_MS ? SECOND_LINE_MS : waited_ms + LINE_EVERY_MS;
+        waiting->next_ms = next_line_ms(waited_ms);
     }
 }
 

@@ -18,9 +18,11 @@
     X(TROUBLE, "library", WARNING, MOSTLY)    /* a warning from the library */                     \
     X(WAITING, "waiting", INFO, VERBOSELY)    /* a holder was seen */                              \
     X(STILL_WAITING, "waiting", INFO, MOSTLY) /* repeated during a long wait */                    \
+    X(LONG_WAIT, "waiting", INFO, ALWAYS)     /* minutes beyond --wait, for a dead holder */       \
     X(ACQUIRED, "acquired", INFO, PROGRAMS)                                                        \
     X(TAKEN_OVER, "taken-over", WARNING, VERBOSELY) /* from a dead holder */                       \
     X(NOT_ACQUIRED, "not-acquired", INFO, MOSTLY)                                                  \
+    X(BLOCKED, "not-acquired", INFO, ALWAYS)   /* by a holder that looks dead */                   \
     X(DONE, "done", INFO, MOSTLY)              /* there is nothing to do in this period */         \
     X(SKIPPED, "done", INFO, ALWAYS)           /* as DONE, but printed even with --quiet */        \
     X(CANCELLED, "cancelled", INFO, VERBOSELY) /* the wait was ended, as by a signal */            \

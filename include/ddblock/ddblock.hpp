@@ -618,7 +618,7 @@ struct acquire_options : ddblock_acquire_options {
     }
 
     /* Waits up to this much longer if the holder looks dead, to take the lock over. The default is
-     * a minute for a job, and otherwise 0. */
+     * 0, except for a job; see take_over_wait_ms. */
     acquire_options &take_over_within(milliseconds wait)
     {
         take_over_wait_ms = wait.count();

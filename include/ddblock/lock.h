@@ -225,8 +225,9 @@ typedef struct ddblock_acquire_options {
     /* How much longer to wait if the holder looks dead by the wall clocks, in order to take the
      * lock over. This extra wait begins only if the lease can end within it, and ends when the
      * holder renews the lock. The default, DDBLOCK_AUTO, is DDBLOCK_TAKE_OVER_WAIT_MS for a job,
-     * and otherwise 0. A program that tries again and again does not need this option, because the
-     * store remembers across attempts how long the lock has not been renewed. See "Dead holders" in
+     * and otherwise 0. A job adds its own lease to that default once the holder has been silent for
+     * two leases. A program that tries again and again does not need this option, because the store
+     * remembers across attempts how long the lock has not been renewed. See "Dead holders" in
      * docs/protocol.md. */
     int64_t take_over_wait_ms;
     /* Up to DDBLOCK_DATA_SIZE bytes that others can read while this fail-open lock is held, such as

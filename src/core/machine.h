@@ -60,6 +60,7 @@ struct machine_params {
     struct duration timeout;
     int64_t retry_count;
     struct duration take_over;
+    bool patient; /* take_over grows by our own lease once the holder is silent for two leases */
     struct once_run run; /* the once-per-period run that needs the lock; zeroed: none */
     bool keep;           /* the lock must not be forgotten, whatever forget_ms says */
     bool unmarked;       /* a successful run does not mark its period as done */
@@ -160,6 +161,7 @@ struct machine {
     uint8_t seen_slot; /* the slot whose item is in the field seen */
     uint8_t untried;   /* slots left to try without a delay, including this one */
     uint8_t dead_slot; /* a slot that we may soon take over, as its holder looks dead; 0: none */
+    bool long_dead;    /* that holder has been silent for two leases */
 
     struct queue_place queue;
 

@@ -34,23 +34,29 @@ static void next_slot(const struct step *step)
     }
 }
 
-/* True if the holder looks dead, and we could take the lock over within the extra waiting time that
- * params.take_over allows. */
-static bool is_worth_waiting_out(const struct step *step)
+/* Returns when a wait for a dead holder ends at the latest, if it begins now. A patient acquisition
+ * waits longer only after a second lease of silence. By then, a waiter that tries often and keeps
+ * its sightings would have taken over without blocking. */
+static struct instant extra_wait_end(const struct step *step, bool long_dead)
 {
     const struct machine *machine = step->machine;
-    struct instant most = instant_add(step->event->now, machine->params.take_over);
+    int64_t more_ms = long_dead && machine->params.patient ? machine->config.lease_ms : 0;
 
-    return machine->observing && !instant_before(most, queue_take_over_at(machine)) &&
-           pace_looks_dead(&machine->seen, step->event->wall_ms);
+    return instant_add(instant_add(step->event->now, machine->params.take_over),
+                       duration_from_ms(more_ms));
 }
 
+/* Remembers the slot if its holder looks dead, and we could take it over within the extra wait. */
 static void note_dead(const struct step *step)
 {
     struct machine *machine = step->machine;
+    int64_t wall_ms = step->event->wall_ms;
+    bool dead = machine->observing && pace_looks_dead(&machine->seen, wall_ms);
+    bool long_dead = dead && pace_looks_dead(&machine->seen, wall_ms - machine->seen.lease_ms);
 
-    if (is_worth_waiting_out(step)) {
+    if (dead && !instant_before(extra_wait_end(step, long_dead), queue_take_over_at(machine))) {
         machine->dead_slot = machine->slot;
+        machine->long_dead = long_dead;
     } else if (machine->dead_slot == machine->slot) {
         machine->dead_slot = 0;
     }
@@ -71,7 +77,7 @@ static void wait_no_longer(const struct step *step)
     }
     machine->awaiting_take_over = true;
     machine->params.by_time = true;
-    machine->timeout_at = instant_add(step->event->now, machine->params.take_over);
+    machine->timeout_at = extra_wait_end(step, machine->long_dead);
     machine->attempt_end = INSTANT_NEVER;
 }
 

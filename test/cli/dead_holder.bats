@@ -30,13 +30,13 @@ leave_dead() {
     wait "$holder_pid" || true
 }
 
-# put_lock LEASE_MS TIME_MS: writes a held lock as an item, as its holder would have long ago.
+# put_lock LEASE_MS TIME_MS [TOKEN]: writes a held lock as an item, as its holder would have long ago.
 put_lock() {
     curl --silent --fail "$DDBLOCK_TEST_DYNAMODB_ENDPOINT" -H 'X-Amz-Target: DynamoDB_20120810.PutItem' \
         -H 'Content-Type: application/x-amz-json-1.0' \
         -H 'Authorization: AWS4-HMAC-SHA256 Credential=test/20260101/us-east-1/dynamodb/aws4_request, SignedHeaders=host, Signature=0' \
         -d '{"TableName":"'"$TABLE"'","Item":{"id":{"S":"'"$LOCK"'"},"owner":{"S":"alice"},
-            "fencingToken":{"N":"7"},"guid":{"B":"AAECAwQFBgcICQoLDA0ODw=="},"leaseDurationMs":{"N":"'"$1"'"},
+            "fencingToken":{"N":"'"${3:-7}"'"},"guid":{"B":"AAECAwQFBgcICQoLDA0ODw=="},"leaseDurationMs":{"N":"'"$1"'"},
             "lockAcquiredTimeUnixMs":{"N":"'"$2"'"}}}' >/dev/null
 }
 
@@ -92,13 +92,43 @@ end_waiters() {
 @test "if watching would take too long, the answer is 75 at once and says when to try again" {
     put_lock 10800000 $(($(date +%s%3N) - 4 * 3600000))
     takes_at_most 10 run -75 ddblock run -n "$LOCK" -- true
-    [[ $output == *"is held by alice (token 7"*"; last renewed 4 h 0 min ago, probably dead: a run can take it over in 2 h 59 min" ]]
+    [[ $output == *"is held by alice (token 7"*"; last renewed 4 h 0 min ago, probably dead: a run can take it over in 2 h 59 min"* ]]
     [ -s "$SIGHTINGS" ]
     run -75 ddblock run --quiet -n "$LOCK" -- true
-    [ -z "$output" ]
+    [[ $output == *'probably dead'*'longer than their --lease'*'--wait of more than 3 h'*'ddblock break'* ]]
     # A clock that was wrong when the item was written is no reason to believe it for ever.
     put_lock 2000 0
     run -0 ddblock run -n "$LOCK" -- true
+}
+
+@test "after two leases of silence, a run waits for as long as its own lease, and says so" {
+    put_lock 3600000 $(($(date +%s%3N) - 70 * 60000))
+    run -75 ddblock run -n --quiet --lease 1h "$LOCK" -- true
+    [[ $output == *'probably dead'*'silent for two leases, a run waits'* ]]
+    put_lock 3600000 $(($(date +%s%3N) - 130 * 60000))
+    run -75 ddblock run -n "$LOCK" -- true
+    start_ddblock -n --quiet --lease 1h "$LOCK" -- true
+    end_waiters "$pid" "$BATS_TEST_TMPDIR/err"
+    grep 'taking over in 5[0-9] min' "$BATS_TEST_TMPDIR/err"
+}
+
+@test "a dead holder is reported whichever slot is tried first" {
+    local i
+    LOCK=$LOCK/2 put_lock 3600000 $(($(date +%s%3N) - 130 * 60000)) 8
+    LOCK=$LOCK/3 put_lock 3600000 "$(date +%s%3N)"
+    put_lock 3600000 "$(date +%s%3N)"
+    for i in {1..8}; do
+        run -75 ddblock run -n --quiet --limit 3 "$LOCK" -- true
+        [[ $output == *'a slot of alice (token 8)'*'probably dead: a run can take it over in '[15]* ]]
+    done
+    start_ddblock -n --quiet --limit 3 --lease 1h "$LOCK" -- true
+    end_waiters "$pid" "$BATS_TEST_TMPDIR/err"
+}
+
+@test "a scheduled start does not blame its job for a dead holder" {
+    put_lock 3600000 $(($(date +%s%3N) - 70 * 60000))
+    run ddblock run -n --schedule '* * * * *' "$LOCK" -- echo REPORT
+    [[ $output == *'probably dead'*'ddblock break'* && $output != *'ends before'* && $output != *REPORT* ]]
 }
 
 @test "the next run uses what the last one has seen" {

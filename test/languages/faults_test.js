@@ -38,6 +38,34 @@ scenario("so does a plain lock, unless the language must be told to wait for it"
     await next.finish();
 });
 
+scenario("only a job or the tool waits out a dead holder's long lease", { stores: ["table"] }, async (stage, language, other) =>
+{
+    let onPoll;
+    const polled = new Promise(resolve => onPoll = resolve);
+    const proxy = await stage.through(async (operation, parameters, send) =>
+    {
+        const { status, body } = await send(parameters);
+
+        if (operation === "GetItem")
+        {
+            onPoll();
+        }
+        return { status, body: String(body).replace(/(?<="lockAcquiredTimeUnixMs":\{"N":")\d+/, "1000") };
+    });
+    const holder = await stage.holder(other, { heartbeat: 200000 });
+
+    if (language !== "tool")
+    {
+        await stage.start(language, { ...proxy, wait: 0 }).refused("NOT_ACQUIRED");
+    }
+    const next = stage.start(language, { ...proxy, wait: 0, once_per: language === "tool" ? undefined : 3600000 });
+
+    await polled;
+    await holder.finish();
+    assert.equal((await next.held()).token, 2);
+    await next.finish();
+});
+
 scenario("a lost lock", {}, async (stage, language, other) =>
 {
     const holder = await stage.holder(language);

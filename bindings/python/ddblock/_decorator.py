@@ -81,6 +81,15 @@ def decorate(function: F, lock_for: Callable[[Any], Any], skip: bool) -> F:
     return cast(F, functools.wraps(function)(wrapper))
 
 
+def log_skip(error: NotAcquired) -> None:
+    """Logs a skipped call. It is a warning if the holder looks dead, as nobody does the work then.
+
+    Only the library's message says so (add_dead_holder in messages.c), and it names the remedy.
+    """
+    log = logger.warning if "; the holder looks dead" in str(error) else logger.info
+    log("skipped: %s", error)
+
+
 def _call(lock: Any, skip: bool, function: Callable[..., Any], args: Any, kwargs: Any) -> Any:
     import inspect
 
@@ -100,7 +109,7 @@ def _call(lock: Any, skip: bool, function: Callable[..., Any], args: Any, kwargs
         # If held is set, the error came from another lock inside the function, and is not a skip.
         if not skip or held is not None:
             raise
-        logger.info("skipped: %s", error)
+        log_skip(error)
     return None
 
 
@@ -118,7 +127,7 @@ async def _call_async(
     except NotAcquired as error:
         if not skip or held is not None:
             raise
-        logger.info("skipped: %s", error)
+        log_skip(error)
     return None
 
 

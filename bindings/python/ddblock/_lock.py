@@ -13,7 +13,7 @@ from . import _native as native
 from ._acquire import acquiring
 from ._callbacks import Starter, on_new_thread, on_this_loop
 from ._connection import Connection, connecting
-from ._decorator import F, decorate, fill_name, needs_a_name
+from ._decorator import F, decorate, fill_name, log_skip, needs_a_name
 from ._errors import Deadlock, Error, InvalidArgument, NotAcquired
 from ._futex import Steps, T
 from ._handle import Handle
@@ -114,6 +114,8 @@ class _Acquirable(Generic[A]):
         self._options = options
         self._on_lost = on_lost
         self._fields: Fields = {**_DEFAULTS, "data_size": len(fields.get("data", b"")), **fields}
+        if self._is_job:  # the library's default for a job also covers long leases
+            self._fields["take_over_wait_ms"] = fields.get("take_over_wait_ms", native.AUTO)
         # This maps the first handle of each open `with` block to the thread, task or generator that
         # is in the block, and to the lock or group that it holds.
         self._blocks: dict[Handle, tuple[object, A]] = {}
@@ -139,14 +141,20 @@ class _Acquirable(Generic[A]):
         """Like acquire() with a timeout of 0, but returns None if the lock is busy or the run is
         done.
         """
-        with suppress(NotAcquired):
+        try:
             return self._acquire({**self._fields, "wait_ms": 0})
+        except NotAcquired as error:
+            if self._is_job:
+                log_skip(error)
         return None
 
     async def try_acquire_async(self) -> A | None:
         """Like try_acquire(), under asyncio."""
-        with suppress(NotAcquired):
+        try:
             return await self._acquire_async({**self._fields, "wait_ms": 0})
+        except NotAcquired as error:
+            if self._is_job:
+                log_skip(error)
         return None
 
     def __enter__(self) -> A:

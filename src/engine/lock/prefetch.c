@@ -125,14 +125,15 @@ static const struct task_operations operations = {
     .ended = ended,
 };
 
-/* True if the holder has not renewed for half of its lease. A live holder renews after a third by
- * default, and so causes no prefetching. */
+/* True if the holder has not renewed for half of its lease, or is waited for as dead. A live holder
+ * renews after a third by default, and so causes no prefetching. */
 static bool is_silent(const struct machine *machine, struct instant now)
 {
     struct duration half = duration_scale(duration_from_ms(machine->seen.lease_ms), 1, 2);
 
     return machine->observing &&
-           !instant_before(now, instant_add(machine->observation.since, half));
+           (machine->awaiting_take_over ||
+            !instant_before(now, instant_add(machine->observation.since, half)));
 }
 
 void prefetch_follow(struct prefetch *prefetch, const struct machine *machine)

@@ -232,6 +232,17 @@ int64_t ddblock_lock_take_over_ms(ddblock_lock *lock)
     return instant_is_never(at) ? -1 : duration_to_ms(instant_until(clock_now(), at));
 }
 
+bool lock_awaits_take_over(const struct ddblock_lock *lock)
+{
+    bool awaits = false;
+
+    if (enter(lock)) {
+        awaits = contended(lock)->machine.awaiting_take_over;
+        leave(lock);
+    }
+    return awaits;
+}
+
 int ddblock_lock_ahead(ddblock_lock *lock)
 {
     int place = 0;

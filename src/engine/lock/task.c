@@ -182,15 +182,26 @@ static bool keep_holder(struct lock_task *task, const struct store_reply *reply)
     return true;
 }
 
+/* True if the holder that was just seen looks dead, and the one that is reported does not. */
+static bool is_first_dead_holder(const struct lock_task *task)
+{
+    const struct record *seen = &task->machine.seen;
+    int64_t wall_ms = clock_wall_ms();
+
+    return record_is_held(seen) && !seen->guarded && pace_looks_dead(seen, wall_ms) &&
+           !pace_looks_dead(&task->holder->record, wall_ms);
+}
+
 /* True if the holder that was just seen is the one to report to the program. With several slots,
- * only one slot's holder is reported, so that the answer does not keep changing. When a slot is
- * being taken over, its holder is reported from then on. With the mutex held. */
+ * only one slot's holder is reported, so that the answer does not keep changing. When a slot's
+ * holder looks dead or is being taken over, that holder is reported from then on. With the mutex
+ * held. */
 static bool is_to_be_told(struct lock_task *task, const struct effects *effects)
 {
     uint8_t slot = task->machine.seen_slot;
 
     if (task->task.limit == 1 || task->holder == NULL ||
-        effects->request.kind == REQUEST_TAKE_OVER) {
+        effects->request.kind == REQUEST_TAKE_OVER || is_first_dead_holder(task)) {
         task->holder_slot = slot;
     }
     return task->holder_slot == slot;
@@ -218,7 +229,11 @@ static void keep_take_over(struct lock_task *task, enum notice notice)
     if (notice == NOTICE_ACQUIRED) {
         task->take_over_at = INSTANT_NEVER;
     } else if (task->task.limit > 1 && !machine->observing) {
-        return; /* the machine is moving to another slot */
+        /* The machine is moving to another slot, but still has the time of the one that it saw. */
+        if (machine->state < STATE_HELD && machine->slot != machine->seen_slot &&
+            machine->seen_slot != 0) {
+            task->take_over_at = machine->take_over_at;
+        }
     } else if (machine->state < STATE_HELD || notice == NOTICE_NOT_ACQUIRED) {
         task->take_over_at = machine->observing ? machine->take_over_at : INSTANT_NEVER;
     }
