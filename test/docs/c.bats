@@ -1,0 +1,170 @@
+#!/usr/bin/env bats
+# c.bats - follows docs/c.md and examples/README.md with an installed library, and checks what the guide says.
+
+bats_require_minimum_version 1.5.0
+
+load helpers
+
+# Step 1, with the build that exists. Naming the component keeps CMake from replacing the user's install_manifest.txt.
+setup_file() {
+    [ -e "${DDBLOCK_RELEASE:-}" ] || return 0
+    export HOME=$BATS_FILE_TMPDIR
+    cd "$ROOT"
+    eval "$(block docs/c.md 'cmake --install' | sed '1d; s/^\$ //; s/--prefix/--component Unspecified &/')" >/dev/null
+}
+
+setup() {
+    [ -e "${DDBLOCK_RELEASE:-}" ] || skip 'there is no release build: cmake --preset release'
+    without_configuration
+    unset "${!AWS_ENDPOINT@}" AWS_REGION
+    for name in first threads table; do
+        block docs/c.md "$name.c - " c >$name.c
+    done
+    pids=()
+}
+
+teardown() {
+    kill "${pids[@]}" 2>/dev/null || true
+}
+
+# compile NAME: with the manual's line, and without a warning.
+compile() {
+    # shellcheck disable=SC2046 # into words
+    cc "$1.c" $(pkg-config --cflags --libs ddblock) -Wall -Wextra -Wpedantic -Wshadow -Werror -o "$1"
+}
+
+# start NAME ARGUMENT…: in the background, with its output in NAME.log.
+start() {
+    "./$1" "${@:2}" >"$1.log" 2>&1 3>&- &
+    pids+=($!)
+}
+
+@test "steps 2 to 5: a first lock, waiting, a lost lock, threads" {
+    compile first
+    compile threads
+    block docs/c.md 'cc first.c' | does_what_it_shows
+    block docs/c.md NOT_ACQUIRED | does_what_it_shows
+    start first 60
+    in_time grep -q working first.log
+    eval "$(block docs/c.md 'ddblock break' | cut -c 3-)"
+    wait "${pids[0]}" && false
+    diff <(block docs/c.md LOST | alike) <(alike <first.log)
+    block docs/c.md 'cc threads.c' | does_what_it_shows
+}
+
+@test "step 3: a caught signal ends the guide's wait, but not ddblock_acquire" {
+    local name
+    { echo '#include <ddblock/ddblock.h>' && block docs/c.md acquire_unless_stopping c; } >stopping.h
+    echo 'static void stop(int number) { stopping = number; (void)acquire_unless_stopping; }' >>stopping.h
+    sed '1i #include "stopping.h"
+         s/wait_ms = 3000;/wait_ms = 60000; signal(SIGALRM, stop); ualarm(100000, 100000);/' first.c >plain.c
+    sed 's/ddblock_acquire(/acquire_unless_stopping(/' plain.c >stoppable.c
+    for name in first plain stoppable; do compile $name; done
+    start first 120
+    in_time grep -q working first.log
+    start plain 0
+    run -1 ./stoppable
+    [[ $output == CANCELLED:* ]]
+    run -1 ./first # Meanwhile, the plain waiter gets many signals.
+    kill "${pids[0]}"
+    wait "${pids[1]}"
+}
+
+@test "steps 3 and 5: a second acquisition in one thread waits for as long as the table says" {
+    local row=0 options open closed kind expected
+    while IFS='|' read -r _ options open closed _; do
+        options=$(sed -nE 's/.*`(retry.*)`.*/shared.\1;/p; s/.*`(wait.*)`.*/options.\1;/p' <<<"$options")
+        for kind in open closed; do
+            expected=$(tr -dc 0-9 <<<"${!kind}")
+            row=$((row + 1))
+            cat >wait$row.c <<C
+#include <assert.h>
+#include <ddblock/ddblock.h>
+#include <stdio.h>
+#include <time.h>
+int main(void)
+{
+    ddblock_client_options shared;
+    ddblock_acquire_options options;
+    ddblock_id id = ddblock_id_string("twice");
+    ddblock_store *store;
+    ddblock_client *client;
+    ddblock_lock *lock;
+    struct timespec from, to;
+
+    ddblock_client_options_init(&shared);
+    ddblock_acquire_options_init(&options);
+    shared.kind = DDBLOCK_FAIL_${kind^^};
+    $options
+    assert(ddblock_store_open_memory(&store, NULL) == DDBLOCK_OK);
+    assert(ddblock_client_open(store, &shared, &client, NULL) == DDBLOCK_OK);
+    assert(ddblock_acquire(client, &id, NULL, &lock, NULL) == DDBLOCK_OK);
+    clock_gettime(CLOCK_MONOTONIC, &from);
+    assert(ddblock_acquire(client, &id, &options, &lock, NULL) == DDBLOCK_NOT_ACQUIRED);
+    clock_gettime(CLOCK_MONOTONIC, &to);
+    double seconds = to.tv_sec - from.tv_sec + (to.tv_nsec - from.tv_nsec) / 1e9;
+    printf("fail-$kind, $options %.2f s\n", seconds);
+    return seconds < ${expected:-0} - 0.1 || seconds > ${expected:-0} + 9; /* less than another lease */
+}
+C
+            compile wait$row
+            ./wait$row 3>&- &
+            pids+=($!)
+        done
+    done < <(grep -E '^\|.*\| (after|at once)' "$ROOT/docs/c.md")
+    [ "$row" -eq 8 ]
+    for row in "${pids[@]}"; do wait "$row"; done
+}
+
+@test "step 6: a table, and the libraries that only a table loads" {
+    [ -n "${DDBLOCK_TEST_DYNALITE_ENDPOINT:-}" ] || skip 'there is no emulator: see test/support/engines.js'
+    local library own="s/my-locks/guide-$$-$RANDOM/"
+    eval "$(block docs/c.md 'export AWS' | sed "s#^..##; s#http://localhost:8000#$DDBLOCK_TEST_DYNALITE_ENDPOINT#")"
+    sed -i "$own" table.c
+    compile first
+    compile table
+    block docs/c.md 'cc table.c' | sed "$own" | does_what_it_shows
+    for library in libcurl.so.4 libcrypto.so.3; do
+        grep -qF "$library" "$ROOT/docs/c.md"
+        [[ $(ldd table) != *"$library"* ]]
+        touch "$library" # An empty file cannot be loaded.
+        LD_LIBRARY_PATH=$PWD:$LD_LIBRARY_PATH ./first 0
+        run -1 env LD_LIBRARY_PATH="$PWD:$LD_LIBRARY_PATH" ./table
+        [[ $output == *"cannot be loaded"*"$library"* ]]
+        rm "$library"
+    done
+}
+
+@test "examples/README.md: its lines compile every example" {
+    local file
+    pkg-config --exists libuv libevent glib-2.0 libsystemd || skip 'the library of an event loop is missing'
+    cp -r "$ROOT/examples" .
+    cd examples
+    sessions examples/README.md | tee lines | does_what_it_shows
+    for file in {,loops/}*.{c,cpp}; do
+        grep -F " $file " lines
+    done
+}
+
+@test "the numeric version macros agree with the version" {
+    cat >version.c <<'C'
+#include <ddblock/ddblock.h>
+#include <stdio.h>
+#if DDBLOCK_VERSION_HEX >= 0x000500
+int main(void)
+{
+    printf("%d.%d.%d\n", DDBLOCK_VERSION_MAJOR, DDBLOCK_VERSION_MINOR, DDBLOCK_VERSION_PATCH);
+    printf("%d.%d.%d\n", DDBLOCK_VERSION_HEX >> 16, DDBLOCK_VERSION_HEX >> 8 & 255, DDBLOCK_VERSION_HEX & 255);
+    puts(ddblock_version());
+}
+#endif
+C
+    compile version
+    [ "$(./version | uniq)" = "$(pkg-config --modversion ddblock)" ]
+}
+
+@test "man finds the installed page of a function" {
+    command -v man >/dev/null || skip 'man is not installed'
+    run -0 env -u MANPATH man ddblock_acquire
+    [[ $output == *'ddblock_status ddblock_acquire('*'RETURN VALUES'*DDBLOCK_NOT_ACQUIRED*0.1.0* ]]
+}
