@@ -24,7 +24,8 @@ install(FILES ${PROJECT_BINARY_DIR}/ddblock-config.cmake
 
 # Options that several commands share are described once, in man/options. Each line ".so FILE" is
 # replaced by that file, so that the pages in the build directory and the installed ones are whole.
-file(GLOB pages CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} man/*.[1-8])
+# The pages in man/c are generated but committed, so that a build needs neither Doxygen nor Python.
+file(GLOB pages CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} man/*.[1-8] man/c/*.3)
 file(GLOB shared_options CONFIGURE_DEPENDS man/options/*.mdoc)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${pages} ${shared_options})
 foreach(page ${pages})
@@ -33,9 +34,10 @@ foreach(page ${pages})
         file(READ man/${CMAKE_MATCH_1} included)
         string(REPLACE "${CMAKE_MATCH_0}" "\n${included}" text "${text}")
     endwhile()
-    file(WRITE ${PROJECT_BINARY_DIR}/${page} "${text}")
+    cmake_path(GET page FILENAME name)
+    file(WRITE ${PROJECT_BINARY_DIR}/man/${name} "${text}")
     string(REGEX REPLACE ".*[.]" "" section ${page}) # ddblock.7 goes to man7
-    install(FILES ${PROJECT_BINARY_DIR}/${page} DESTINATION ${CMAKE_INSTALL_MANDIR}/man${section})
+    install(FILES ${PROJECT_BINARY_DIR}/man/${name} DESTINATION ${CMAKE_INSTALL_MANDIR}/man${section})
 endforeach()
 # The documents, and the files that they link to, keep their directories, so that the links work.
 foreach(file README.md CHANGELOG.md ARCHITECTURE.md CONTRIBUTING.md SECURITY.md

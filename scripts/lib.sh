@@ -107,6 +107,8 @@ missing_for_tests() {
     has_command less || echo less
     has_command mandoc || echo mandoc # these two look at the manual pages
     has_command abidw || echo abigail-tools # and the binary interface
+    has_command doxygen || echo doxygen # which reads the headers for the reference
+    has_command man || echo man-db
     has_command zsh || echo zsh # these two complete words
     has_command fish || echo fish
     has_command setsid || echo util-linux

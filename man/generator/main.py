@@ -7,11 +7,17 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
+import c_api
+import c_markdown
+import c_mdoc
 import help_texts
 import pages
 import python_api
 
+HEADERS = Path("include/ddblock")
 MAN = Path("man")
+C_PAGES = MAN / "c"
+C_VERSIONS = MAN / "generator/c_versions.txt"
 PYTHON = Path("bindings/python/ddblock")
 REFERENCE = Path("docs/reference")
 
@@ -24,17 +30,34 @@ def markdown(source: Path, text: str) -> str:
     return f"<!-- {notice(source)} -->\n{text}"
 
 
+def mdoc(source: Path, text: str) -> str:
+    return f'.\\" {notice(source)}\n{text}'
+
+
+def generate_c() -> Iterator[tuple[Path, str]]:
+    api = c_api.Api(HEADERS, C_VERSIONS)
+    yield C_VERSIONS, api.versions()
+    for name, text in c_markdown.convert(api):
+        yield REFERENCE / name, markdown(HEADERS, text)
+    date_line = (MAN / "ddblock.7").read_text("utf-8").splitlines()[0]
+    example = Path("examples/first_lock.c").read_text("utf-8")
+    for name, text in c_mdoc.convert(api, date_line, example):
+        yield C_PAGES / name, mdoc(HEADERS, text)
+
+
 def generate() -> Iterator[tuple[Path, str]]:
     """Yields each file and its text. Write the first one at once, since the pages include it."""
     sources = sorted(MAN.glob("*.[1-8]"), key=lambda path: (path.suffix, path.stem))
     macros = help_texts.macros(Path("cli"), [*sources, *MAN.glob("options/*.mdoc")])
-    yield MAN / "options/help.mdoc", f'.\\" {notice(Path("cli"))}\n{macros}'
+    yield MAN / "options/help.mdoc", mdoc(Path("cli"), macros)
 
     index = "# Reference\n\n| page | subject |\n| --- | --- |\n"
     for source in sources:
         page = pages.convert(source)
         yield REFERENCE / f"{source.name}.md", markdown(source, page.markdown)
         index += f"| [{page.title}]({source.name}.md) | {page.summary} |\n"
+    yield from generate_c()
+    index += "| [C](c.md) | the library's functions, types, options and macros |\n"
     yield REFERENCE / "python.md", markdown(PYTHON, python_api.convert(PYTHON))
     index += "| [Python](python.md) | the package's functions, classes, exceptions and options |\n"
     yield REFERENCE / "README.md", markdown(MAN, index)
@@ -46,7 +69,7 @@ def main() -> int:
     check = parser.parse_args().check
 
     changed = []
-    obsolete = set(REFERENCE.glob("*"))
+    obsolete = {*REFERENCE.glob("*"), *C_PAGES.glob("*")}
     for path, text in generate():
         obsolete.discard(path)
         if not path.exists() or path.read_text("utf-8") != text:

@@ -55,7 +55,7 @@ def span(element: Element) -> str:
     """Translates an element within a line."""
     kind, target = element.get("class"), element.get("href", "")
     if kind == "Xr" and target.startswith("ddblock"):
-        return f"[{plain(element)}]({target})"
+        return f"[{plain(element)}]({'c.md' if target == 'ddblock.3.md' else target})"
     if kind == "Sx":
         return f"[{plain(element).capitalize()}]({target.lower().replace('_', '-')})"
     if kind == "Pa" and plain(element).startswith("docs/"):
@@ -122,8 +122,13 @@ def block(element: Element) -> list[str]:
     return blocks(element)
 
 
-def fenced(text: str) -> str:
-    return f"```\n{text}\n```"
+def fenced(text: str, language: str = "") -> str:
+    return f"```{language}\n{text}\n```"
+
+
+def anchor(heading: str) -> str:
+    """Returns the anchor that GitHub gives a heading."""
+    return re.sub(r"[^\w-]", "", heading.lower().replace(" ", "-"))
 
 
 def item(marker: str, parts: list[str]) -> str:

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from pages import fenced, item, wrap
+from pages import fenced, wrap
 
 INTRODUCTION = """\
 # The Python package
@@ -144,6 +144,13 @@ class Package:
         prefix = "async " if isinstance(node, ast.AsyncFunctionDef) else ""
         return f"{prefix}{name}({arguments}) -> {result}"
 
+    def member(self, owner: str, definition: Definition) -> list[str]:
+        """Gives a method, attribute or option a heading, so that a link can lead to it."""
+        name, node, doc = definition
+        signature = self.signature(name, node)
+        declaration = [f"`{signature}`"] if signature != name else []
+        return [f"#### `{owner}.{name}`", *declaration, *paragraphs(doc)]
+
     def describe(self, definition: Definition) -> list[str]:
         name, node, doc = definition
         if not isinstance(node, ast.ClassDef):
@@ -155,8 +162,7 @@ class Package:
             if base not in ("TypedDict", "Generic")
         ]
         members = "\n\n".join(
-            item("- ", [f"`{self.signature(member.name, member.node)}`", *paragraphs(member.doc)])
-            for member in self.members(node).values()
+            part for each in self.members(node).values() for part in self.member(name, each)
         )
         # The type variable A is the parameter of a generic base class, or else the class itself.
         generic = [base.slice for base in node.bases if isinstance(base, ast.Subscript)]

@@ -55,7 +55,7 @@ same() {
 }
 
 @test "docs/reference is up to date" {
-    command -v mandoc >/dev/null || skip "no mandoc to convert the pages with"
+    command -v mandoc >/dev/null && command -v doxygen >/dev/null || skip "it needs mandoc and Doxygen"
     "$ROOT/scripts/reference" --check
 }
 
@@ -123,14 +123,33 @@ pages_agree() {
         "$(statuses_of_page "$MAN/ddblock.1")"
 }
 
-@test "ddblock(3) has the functions of the header" {
-    same "$(grep -ohE '\bddblock_[a-z_0-9]+\(' "$ROOT"/include/ddblock/*.h | tr -d '(' | sort -u)" \
-        "$(grep -oE '^\.It Fn .*' "$MAN/ddblock.3" | grep -oE 'ddblock_[a-z_0-9]+' | sort -u)"
+@test "every function and type of the headers has a page, a line in ddblock(3), and a heading in the reference" {
+    local names
+    names=$(cc -E -P "$ROOT/include/ddblock/ddblock.h" | grep -oE '\bddblock_\w+' | sort -u)
+    same "$names" "$(sed -n 's/^\.Nm //p' "$MAN"/ddblock_*.3 | sort)"
+    same "$names" "$(sed -n 's/^\.It Xr \(.*\) 3$/\1/p' "$MAN/ddblock.3" | sort)"
+    same "$names" "$(grep -h '^### ' "$ROOT"/docs/reference/c*.md | grep -oE 'ddblock_\w+' | sort)"
 }
 
-@test "ddblock(3) has the statuses of the header" {
+@test "ddblock_status(3) has the statuses of the header" {
     same "$(sed -nE 's/^    X\(([A-Z_]+), [0-9]+, .*/DDBLOCK_\1/p' "$ROOT/include/ddblock/status.h" | sort)" \
-        "$(sed -n 's/^\.It Dv //p' "$MAN/ddblock.3" | sort)"
+        "$(sed -n 's/^\.It Dv //p' "$MAN/ddblock_status.3" | sort)"
+}
+
+@test "the reference notices a new function, asks for its comment, and gives it the current version" {
+    command -v mandoc >/dev/null && command -v doxygen >/dev/null || skip "it needs mandoc and Doxygen"
+    cd "$ROOT"
+    cp -r --parents scripts/reference man cli include examples docs/reference bindings/python/ddblock "$BATS_TEST_TMPDIR"
+    cd "$BATS_TEST_TMPDIR"
+    echo 'DDBLOCK_API ddblock_status ddblock_new(void);' >>include/ddblock/lock.h
+    run -1 scripts/reference
+    [[ $output == *'ddblock_new needs a comment'*'ddblock_new needs a paragraph'* ]]
+    sed -i '$i /* Is new.\n *\n * Returns DDBLOCK_OK. */' include/ddblock/lock.h
+    run -1 scripts/reference --check
+    [[ $output == *'c-lock.md is out of date'* ]]
+    scripts/reference
+    grep -F "first appeared in $("$DDBLOCK" --version)." man/c/ddblock_new.3
+    grep -F 'first appeared in ddblock 0.3.0.' man/c/ddblock_group_fd.3
 }
 
 # The options that are allowed in the configuration file, by the tool's own errors.

@@ -1,0 +1,139 @@
+"""What the Markdown and the manual pages of the C reference share: links, versions and text."""
+
+from __future__ import annotations
+
+import re
+import sys
+import textwrap
+from collections.abc import Iterator
+from pathlib import Path
+from typing import NamedTuple
+
+import c_headers
+from c_headers import Entry
+
+COMPILE = "cc program.c $(pkg-config --cflags --libs ddblock)"
+# What a comment can refer to: a document, a manual page, a header, or a name with an underscore.
+# Quoted text is matched too, so that nothing within it is taken for a name.
+REFERENCE = re.compile(
+    r'("[^"]*"|docs/[\w-]+\.md|[\w-]+\([1-8]\)|<[\w/]+\.h>|\w+\.h\b'
+    r"|\*?\w*_\w*(?:\.\w+|\[\w\])?)"
+)
+# Nearly every function uses these, which does not make it related to them.
+COMMON = ("ddblock_status", "ddblock_error")
+VERSIONS_NOTICE = """\
+# The version that brought each public name of the C headers. scripts/reference adds new names with
+# the version in ddblock.h, and keeps the lines of earlier versions.
+"""
+
+
+class Block(NamedTuple):
+    kind: str  # heading, text, code, bullets, numbers or terms
+    items: list[str]  # Only the last three kinds have several.
+
+
+def blocks(comment: str) -> Iterator[Block]:
+    """Divides a comment into paragraphs, lists and indented code."""
+    for text in filter(None, comment.split("\n\n")):
+        if re.fullmatch(r"( {4}[\w.]+  +\S.*\n?)+", text):
+            yield Block("terms", [" ".join(line.split()) for line in text.splitlines()])
+        elif text.startswith("    "):
+            yield Block("code", [textwrap.dedent(text)])
+        elif re.fullmatch(r"[\w ]+", text) and text != comment:
+            yield Block("heading", [text])
+        else:
+            first, *items = (
+                " ".join(each.split()) for each in re.split(r"(?m)^ (?:-|\d+\.) ", text)
+            )
+            if first:
+                yield Block("text", [first])
+            if items:
+                yield Block("numbers" if re.search(r"(?m)^ 1\. ", text) else "bullets", items)
+
+
+def capital(text: str) -> str:
+    return text[:1].upper() + text[1:]
+
+
+def summary(entry: Entry) -> str:
+    """Returns the first sentence, without its full stop or what follows a colon or semicolon."""
+    text = " ".join(entry.comment.split())
+    return re.split(r"\.(?: |$)|(?<=.{20})[:;] ", text)[0]
+
+
+def description_and_result(entry: Entry) -> tuple[str, str]:
+    """A later paragraph that begins with "Returns" has the result and the errors of a function."""
+    description, word, result = entry.comment.partition("\n\nReturns ")
+    return description, (word + result).strip()
+
+
+def is_options(entry: Entry) -> bool:
+    return entry.name.endswith("_options")
+
+
+class Api:
+    def __init__(self, directory: Path, versions: Path) -> None:
+        self.headers = c_headers.read(directory)
+        self.header_of = {
+            entry: header
+            for header in self.headers
+            for section in header.sections
+            for entry in section.entries
+        }
+        # The struct or enum that a member is in. Any other entry is its own parent.
+        self.parent = {each: entry for entry in self.header_of for each in [entry, *entry.members]}
+        self.named = {entry.name: entry for entry in self.parent}
+        self.mentions = {entry: self.mentioned_by(entry) for entry in self.header_of}
+
+        current = self.named["DDBLOCK_VERSION"].declaration.split('"')[1]
+        self.since = dict.fromkeys(self.named, current)
+        for version, name in re.findall(r"(?m)^([\d.]+) (.*)", versions.read_text("utf-8")):
+            if version != current:
+                self.since[name] = version
+        if problems := "\n".join(self.problems()):
+            sys.exit(problems)
+
+    def problems(self) -> Iterator[str]:
+        for name in self.since.keys() - self.named.keys():
+            yield f"{name} was released in {self.since[name]}, but is not in the headers"
+        for name, entry in self.named.items():
+            if not entry.comment and entry.kind != "enumvalue":
+                yield f"{name} needs a comment"
+            can_fail = entry.kind == "function" and entry.declaration.startswith("ddblock_status ")
+            if can_fail and not description_and_result(entry)[1]:
+                yield f'{name} needs a paragraph that begins with "Returns"'
+            for word in REFERENCE.findall(entry.comment):
+                if re.match(r"(?i)ddblock_\w", word) and word not in self.named:
+                    yield f"the comment of {name} mentions {word}, which does not exist"
+
+    def versions(self) -> str:
+        lines = sorted(f"{version} {name}\n" for name, version in self.since.items())
+        return VERSIONS_NOTICE + "".join(lines)
+
+    def find(self, word: str, context: Entry | None) -> Entry | None:
+        """Returns what a word in a comment means: a name, a field nearby, or an option."""
+        if word in self.named:
+            return self.named[word]
+        if context and re.search(rf"\b{re.escape(word)}\b", self.parent[context].declaration):
+            return self.named.get(f"{self.parent[context].name}.{word}")  # None for a parameter
+        options = [each for name, each in self.named.items() if name.endswith(f"_options.{word}")]
+        return options[0] if len(options) == 1 else None
+
+    def mentioned_by(self, entry: Entry) -> set[Entry]:
+        text = " ".join([entry.declaration, *(each.comment for each in [entry, *entry.members])])
+        found = (self.find(word, entry) for word in REFERENCE.findall(text))
+        return {self.parent[each] for each in found if each}
+
+    def related(self, entry: Entry) -> list[Entry]:
+        """Returns the entries that this one mentions, and those that mention it."""
+        found = set(self.mentions[entry])
+        if entry.name not in COMMON:
+            found |= {other for other, mentioned in self.mentions.items() if entry in mentioned}
+        return sorted(found - {entry}, key=lambda each: each.name.lower())
+
+    def comment_with_version(self, member: Entry) -> str:
+        """Adds the version to the comment of a member that is newer than its struct or enum."""
+        since = self.since[member.name]
+        if since == self.since[self.parent[member].name]:
+            return member.comment
+        return f"{member.comment} (Since {since}.)".strip()
