@@ -223,8 +223,11 @@ static void hear(struct aws_session *session)
     case PROVIDER_FAILURE:
         session->failure = failure;
         session->refused = false; /* the old credentials stay in use */
-        aws_settings_log(session->settings, DDBLOCK_LOG_WARNING, "no new credentials: %s",
-                         failure.message);
+        /* A failure that ends the waiting call is not logged, because that call reports it. */
+        if (session->credentials != NULL || status_is_retryable(failure.status)) {
+            aws_settings_log(session->settings, DDBLOCK_LOG_WARNING, "no new credentials: %s",
+                             failure.message);
+        }
         return;
     }
 }

@@ -175,8 +175,10 @@ TEST(a_renewal_that_may_work_later)
     struct credentials_case c;
 
     case_begin(&c);
-    case_reply(&c, 503, MARK);
-    case_step(&c, STEP_RESET);
+    for (int i = 0; i < 3; i++) {
+        case_reply(&c, 503, MARK);
+    }
+    case_step(&c, STEP_RESET); /* this may have used up the refresh token, so it is not retried */
     begin(&c, SESSION);
     case_write(&c, SESSION_FILE, CACHE(PAST));
     case_expect_failed(&c, DDBLOCK_UNAVAILABLE, "cannot be renewed: HTTP status 503");
@@ -185,7 +187,7 @@ TEST(a_renewal_that_may_work_later)
     case_set(&c, "AWS_ENDPOINT_URL_SSO_OIDC", "ftp://a");
     case_expect_failed(&c, DDBLOCK_NO_CREDENTIALS,
                        "cannot be renewed: the endpoint of sso_oidc from");
-    case_expect_requests(&c, 2);
+    case_expect_requests(&c, 4);
     case_end(&c);
 }
 

@@ -200,11 +200,14 @@ TEST(web_identity)
 
     case_begin(&c);
     case_reply(&c, 500, "");
+    case_reply(&c, 400, "<E><Error><Code>InvalidIdentityToken</Code></Error></E>");
     case_reply(&c, 200, REPLY("PROFILE"));
     case_reply(&c, 200, REPLY("ENVIRONMENT"));
-    case_reply(&c, 400,
-               "<E><Error><Code>InvalidIdentityToken</Code><Message>bad " MARK
-               ".token2</Message></Error></E>");
+    for (int i = 0; i < 3; i++) { /* a token that is refused at every try is wrong */
+        case_reply(&c, 400,
+                   "<E><Error><Code>InvalidIdentityToken</Code><Message>bad " MARK
+                   ".token2</Message></Error></E>");
+    }
     case_serve(&c);
     case_set(&c, "AWS_ENDPOINT_URL_STS", c.url);
     temp_dir_put(&c.dir, "token", MARK ".token1\n", path);
@@ -228,7 +231,7 @@ TEST(web_identity)
     temp_dir_put(&c.dir, "token", MARK ".token2", path);
     case_expect_found(&c, "ENVIRONMENT", KEY, TOKEN, FUTURE_MS,
                       "the web identity of the environment");
-    case_expect_request(&c, 2, "&RoleSessionName=me&WebIdentityToken=" MARK ".token2");
+    case_expect_request(&c, 3, "&RoleSessionName=me&WebIdentityToken=" MARK ".token2");
     case_expect_failed(&c, DDBLOCK_NO_CREDENTIALS, "STS refuses the role: InvalidIdentityToken");
     temp_dir_put(&c.dir, "token", "\n" MARK, path);
     case_expect_failed(&c, DDBLOCK_NO_CREDENTIALS, "/token is empty");

@@ -83,6 +83,15 @@ had_for() {
     run -78 env -u AWS_REGION -u AWS_DEFAULT_REGION "$DDBLOCK" run --table "$TABLE" "$LOCK" true
 }
 
+@test "missing credentials and a wrong profile are reported once" {
+    unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY
+    run -78 ddblock run "$LOCK" true
+    [ "${#lines[@]}" = 1 ]
+    AWS_PROFILE=misspelt run -78 ddblock show "$LOCK"
+    [ "${#lines[@]}" = 1 ]
+    [[ $output == *misspelt* ]]
+}
+
 @test "a store that cannot be reached is reported" {
     # Port 9, discard, answers nowhere today.
     PLACE=(--table "$TABLE" --endpoint http://127.0.0.1:9)

@@ -3,11 +3,31 @@
 
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/random.h"
 #include "wire/xml_field.h"
 
 /* The base of the backoff, as in the SDKs. It doubles with each attempt. */
 enum { RETRY_BASE_MS = 50 };
+
+/* The timeouts for STS and SSO. */
+enum {
+    CONNECT_TIMEOUT_MS = 3000,
+    /* If the first name server is down, glibc asks the second after 5 s: resolv.conf(5). */
+    RETRY_CONNECT_TIMEOUT_MS = 6000,
+    /* After this long without a connection, there is no further try. Some callers wait for only
+     * ten seconds, and they should learn which host cannot be reached. */
+    UNREACHABLE_MS = 8000,
+    /* STS answers within a few hundred milliseconds, so after this timeout a retry is more likely
+     * to succeed than further waiting. */
+    TIMEOUT_MS = 10000,
+};
+
+struct retries {
+    int tries;
+    enum aws_service_use use;
+    int64_t connect_timeout_ms; /* from the second try on */
+};
 
 ddblock_status aws_service_find_url(const struct lookup *lookup, enum endpoint_service service,
                                     const char *region, struct url *ret_url, ddblock_error *error)
@@ -30,6 +50,18 @@ static void wait_before(int tried)
     (void)nanosleep(&rest, NULL); /* a signal only shortens the delay */
 }
 
+static bool has_code(const struct buffer *body, const char *wanted)
+{
+    struct buffer code;
+    bool found;
+
+    buffer_init(&code, 64);
+    found = xml_field(buffer_bytes(body), "Error", "Code", &code) &&
+            strcmp(buffer_string(&code), wanted) == 0;
+    buffer_finish(&code);
+    return found;
+}
+
 /* True if the reply has an error code that asks for a retry. The list has the codes that the SDKs
  * retry whatever the HTTP status (botocore/retries/standard.py), and the code with which STS
  * reports that it could not reach the OIDC provider (API_AssumeRoleWithWebIdentity.html). Always
@@ -49,19 +81,16 @@ static bool says_to_come_again(const struct buffer *body)
         "SlowDown",
         "RequestTimeout",
         "RequestTimeoutException",
+        "PriorRequestNotComplete",
         "IDPCommunicationError",
     };
-    struct buffer code;
-    bool found = false;
 
-    buffer_init(&code, 64);
-    if (xml_field(buffer_bytes(body), "Error", "Code", &code)) {
-        for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
-            found = found || strcmp(buffer_string(&code), codes[i]) == 0;
+    for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
+        if (has_code(body, codes[i])) {
+            return true;
         }
     }
-    buffer_finish(&code);
-    return found;
+    return false;
 }
 
 ddblock_status aws_service_refusal(int http_status, const struct buffer *body)
@@ -72,24 +101,60 @@ ddblock_status aws_service_refusal(int http_status, const struct buffer *body)
                : DDBLOCK_NO_CREDENTIALS;
 }
 
+/* STS now and then refuses a good token with InvalidIdentityToken, so the SDK for Go retries that
+ * (credentials/stscreds/web_identity_provider.go). If it persists, the token is wrong, and so
+ * aws_service_refusal() does not count it as an outage. */
+static bool is_worth_a_retry(int http_status, const struct buffer *body)
+{
+    return aws_service_refusal(http_status, body) == DDBLOCK_UNAVAILABLE ||
+           (http_status >= 400 && has_code(body, "InvalidIdentityToken"));
+}
+
+static enum http_result fetch(const struct aws_settings *settings, struct http_fetch attempt,
+                              struct retries retries, struct http_fetched *ret_reply,
+                              struct buffer *body, ddblock_error *error)
+{
+    struct instant unreachable_at = instant_add(clock_now(), duration_from_ms(UNREACHABLE_MS));
+    enum http_result result;
+
+    attempt.cancelled = &settings->closing;
+    result = http_fetch(&attempt, ret_reply, body, error);
+    attempt.connect_timeout_ms = retries.connect_timeout_ms;
+    for (int tried = 1; tried < retries.tries && !atomic_load(&settings->closing); tried++) {
+        if (result == HTTP_REPLIED ? !is_worth_a_retry(ret_reply->status, body)
+                                   : error->status == DDBLOCK_NO_MEMORY) {
+            break;
+        }
+        if ((result == HTTP_IN_DOUBT && retries.use == AWS_SERVICE_SINGLE_USE) ||
+            (result == HTTP_NOT_SENT && instant_before(unreachable_at, clock_now()))) {
+            break;
+        }
+        wait_before(tried);
+        error->status = DDBLOCK_OK; /* only the last try's failure is reported */
+        result = http_fetch(&attempt, ret_reply, body, error);
+    }
+    return result;
+}
+
 enum http_result aws_service_fetch(const struct aws_settings *settings,
                                    const struct http_fetch *request, int tries,
                                    struct http_fetched *ret_reply, struct buffer *body,
                                    ddblock_error *error)
 {
-    struct http_fetch attempt = *request;
-    enum http_result result;
+    struct retries retries = {tries, AWS_SERVICE_REPEATABLE, request->connect_timeout_ms};
 
-    attempt.cancelled = &settings->closing;
-    result = http_fetch(&attempt, ret_reply, body, error);
-    for (int tried = 1; tried < tries && !atomic_load(&settings->closing); tried++) {
-        if (result == HTTP_REPLIED
-                ? aws_service_refusal(ret_reply->status, body) != DDBLOCK_UNAVAILABLE
-                : error->status == DDBLOCK_NO_MEMORY) {
-            break;
-        }
-        wait_before(tried);
-        result = http_fetch(&attempt, ret_reply, body, error);
-    }
-    return result;
+    return fetch(settings, *request, retries, ret_reply, body, error);
+}
+
+enum http_result aws_service_call(const struct aws_settings *settings,
+                                  const struct http_fetch *request, enum aws_service_use use,
+                                  struct http_fetched *ret_reply, struct buffer *body,
+                                  ddblock_error *error)
+{
+    struct retries retries = {AWS_SERVICE_TRIES, use, RETRY_CONNECT_TIMEOUT_MS};
+    struct http_fetch first = *request;
+
+    first.connect_timeout_ms = CONNECT_TIMEOUT_MS;
+    first.timeout_ms = TIMEOUT_MS;
+    return fetch(settings, first, retries, ret_reply, body, error);
 }

@@ -7,10 +7,6 @@
 
 /* The parts of a credentials request that are the same for all services. */
 enum {
-    AWS_SERVICE_CONNECT_TIMEOUT_MS = 3000,
-    /* STS answers within a few hundred milliseconds, so after this timeout a retry is more likely
-     * to succeed than further waiting. */
-    AWS_SERVICE_TIMEOUT_MS = 10000,
     /* This allows 16 KiB for a session token, and as much for the rest of the reply. */
     AWS_SERVICE_REPLY_SIZE_MAX = 32 * 1024,
     AWS_SERVICE_TRIES = 3,
@@ -33,5 +29,17 @@ enum http_result aws_service_fetch(const struct aws_settings *settings,
                                    const struct http_fetch *request, int tries,
                                    struct http_fetched *ret_reply, struct buffer *body,
                                    ddblock_error *error);
+
+enum aws_service_use {
+    AWS_SERVICE_REPEATABLE,
+    AWS_SERVICE_SINGLE_USE, /* not repeated if it was sent and got no reply */
+};
+
+/* Like aws_service_fetch(), for STS and SSO, which are across the network. It chooses the number of
+ * tries and their timeouts. */
+enum http_result aws_service_call(const struct aws_settings *settings,
+                                  const struct http_fetch *request, enum aws_service_use use,
+                                  struct http_fetched *ret_reply, struct buffer *body,
+                                  ddblock_error *error);
 
 #endif

@@ -106,8 +106,6 @@ static ddblock_status fetch(const struct lookup *lookup, const struct sso_login 
         .path = path,
         .headers = headers,
         .ca_file = lookup_ca_file(lookup).value,
-        .connect_timeout_ms = AWS_SERVICE_CONNECT_TIMEOUT_MS,
-        .timeout_ms = AWS_SERVICE_TIMEOUT_MS,
     };
     ddblock_status status = aws_service_find_url(lookup, ENDPOINT_SSO, login->region, &url, error);
 
@@ -119,8 +117,8 @@ static ddblock_status fetch(const struct lookup *lookup, const struct sso_login 
     headers[0] = buffer_string(&line);
     if (!buffer_ok(&line)) {
         status = status_set(error, DDBLOCK_NO_MEMORY, "out of memory");
-    } else if (aws_service_fetch(lookup->settings, &request, AWS_SERVICE_TRIES, ret_reply, reply,
-                                 error) != HTTP_REPLIED) {
+    } else if (aws_service_call(lookup->settings, &request, AWS_SERVICE_REPEATABLE, ret_reply,
+                                reply, error) != HTTP_REPLIED) {
         status = error->status;
     }
     buffer_finish(&line);

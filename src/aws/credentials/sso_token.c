@@ -171,9 +171,9 @@ static bool renew_text(const struct cache *cache, struct bytes reply, struct buf
     return buffer_ok(text);
 }
 
-/* Exchanges the refresh token for a new access token. It tries only once, since a refresh token may
- * be valid for only one exchange. Returns false if there is no new token. error is then set, unless
- * the service has refused the refresh token. */
+/* Exchanges the refresh token for a new access token. A refresh token may be valid for only one
+ * exchange. Returns false if there is no new token. error is then set, unless the service has
+ * refused the refresh token. */
 static bool fetch_token(const struct lookup *lookup, const struct sso_login *login,
                         struct bytes body, struct buffer *reply, ddblock_error *error)
 {
@@ -187,12 +187,11 @@ static bool fetch_token(const struct lookup *lookup, const struct sso_login *log
         .headers = headers,
         .body = body,
         .ca_file = lookup_ca_file(lookup).value,
-        .connect_timeout_ms = AWS_SERVICE_CONNECT_TIMEOUT_MS,
-        .timeout_ms = AWS_SERVICE_TIMEOUT_MS,
     };
 
     if (aws_service_find_url(lookup, ENDPOINT_SSO_OIDC, login->region, &url, error) == DDBLOCK_OK &&
-        aws_service_fetch(lookup->settings, &request, 1, &fetched, reply, error) == HTTP_REPLIED &&
+        aws_service_call(lookup->settings, &request, AWS_SERVICE_SINGLE_USE, &fetched, reply,
+                         error) == HTTP_REPLIED &&
         aws_service_refusal(fetched.status, reply) == DDBLOCK_UNAVAILABLE) {
         (void)status_set(error, DDBLOCK_UNAVAILABLE, "HTTP status %d", fetched.status);
     }

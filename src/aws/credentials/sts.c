@@ -132,8 +132,6 @@ static ddblock_status send_body(struct sts_call *call, ddblock_error *error)
         .headers = headers,
         .body = buffer_bytes(&call->body),
         .ca_file = lookup_ca_file(call->lookup).value,
-        .connect_timeout_ms = AWS_SERVICE_CONNECT_TIMEOUT_MS,
-        .timeout_ms = AWS_SERVICE_TIMEOUT_MS,
     };
 
     (void)snprintf(host, sizeof(host), "Host: %s", call->url.authority);
@@ -149,8 +147,8 @@ static ddblock_status send_body(struct sts_call *call, ddblock_error *error)
             headers[count++] = buffer_string(&call->token);
         }
     }
-    if (aws_service_fetch(call->lookup->settings, &request, AWS_SERVICE_TRIES, &call->fetched,
-                          &call->reply, error) == HTTP_REPLIED) {
+    if (aws_service_call(call->lookup->settings, &request, AWS_SERVICE_REPEATABLE, &call->fetched,
+                         &call->reply, error) == HTTP_REPLIED) {
         return DDBLOCK_OK;
     }
     return error->status;
