@@ -3,6 +3,9 @@
 
 #include "core/machine_internal.h"
 
+/* Even an urgent retry may be delayed by this much, so that locks do not all retry at once. */
+enum { RETRY_JITTER_MS = 50 };
+
 /* A lease runs from just before the successful request was sent. No waiter can see that write any
  * earlier, and each waiter waits a whole lease from when it first sees the write (observe_holder).
  * So the holder stops first, however slow the network is; the margin covers clocks that run at
@@ -296,6 +299,25 @@ static void hold_on(const struct step *step)
     }
 }
 
+/* Returns the longest delay before a failed heartbeat is retried. The end of an outage must be
+ * noticed soon, so tries begin at most a twentieth of the lease apart, unless they take longer
+ * themselves. The table of outages in docs/concepts.md follows from this. It does not apply
+ * if the store throttles or asks for a delay. */
+static struct duration retry_delay_max(const struct step *step)
+{
+    const struct machine *machine = step->machine;
+    struct instant now = step->event->now;
+    struct duration apart = duration_scale(duration_from_ms(machine->config.lease_ms), 1, 20);
+    struct instant began = instant_min(machine->heartbeat_at, now);
+    struct duration rest = instant_until(now, instant_add(began, apart));
+
+    if (machine->lapsed || machine->last_failure != DDBLOCK_UNAVAILABLE ||
+        step->event->outcome->retry_after.ns > 0) {
+        return DURATION_FOREVER;
+    }
+    return duration_to_ms(rest) > RETRY_JITTER_MS ? rest : duration_from_ms(RETRY_JITTER_MS);
+}
+
 /* Schedules a retry of a heartbeat that failed without being refused. Retries continue until the
  * deadline. */
 static void not_renewed(const struct step *step, ddblock_status status)
@@ -307,6 +329,7 @@ static void not_renewed(const struct step *step, ddblock_status status)
     machine->failures++;
     machine->last_failure = status;
     delay = duration_min(backoff(step), duration_scale(left, 1, 4));
+    delay = duration_min(delay, retry_delay_max(step));
     machine->heartbeat_at = instant_add(step->event->now, pace_at_least_1_ms(delay));
     hold_on(step);
 }
