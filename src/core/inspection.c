@@ -25,6 +25,7 @@ static void ask(struct inspection *inspection, const struct event *event, struct
     request->observed_token = inspection->observed_token;
     request->wall_ms = event->wall_ms;
     request->give_up_at = instant_add(event->now, duration_from_ms(REPLY_MS_MAX));
+    request->patient_until = instant_add(event->now, duration_from_ms(PATIENT_MS));
     inspection->under_way = kind;
 }
 

@@ -39,6 +39,10 @@ enum { GUIDS_MAX = 6 };
 /* The longest wait for the reply to a request about one lock. */
 enum { REPLY_MS_MAX = 5000 };
 
+/* The time for a request whose predecessors could not connect in time. If the first name server is
+ * down, glibc asks the second after 5 s: resolv.conf(5), "timeout". */
+enum { PATIENT_MS = 6000 };
+
 struct request {
     enum request_kind kind;
     struct guid fresh;            /* what ACQUIRE*, TAKE_OVER, RENEW, BREAK and RAISE write */
@@ -61,6 +65,7 @@ struct request {
     bool if_no_waiters;           /* ACQUIRE is refused if the item has waiters */
     struct instant send_by;       /* set by the loop: the request is not sent after this */
     struct instant give_up_at;    /* without a reply by then the outcome is IN_DOUBT */
+    struct instant patient_until; /* replaces give_up_at if connecting is slow; zero: it does not */
     bool unattended; /* no heartbeats will follow, so the lock must last for its lease even if this
                         process dies */
     bool data;       /* ACQUIRE, TAKE_OVER, RENEW: writes the program's data as well */

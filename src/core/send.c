@@ -57,6 +57,26 @@ static struct instant release_reply_until(const struct step *step)
     return step->machine->failures > 0 ? until : instant_min(until, soon);
 }
 
+/* Returns the value for request.patient_until. A long try may miss the end of an outage, because a
+ * lost name lookup is repeated only after seconds. So it may take at most half of the time that is
+ * left, and the heartbeats of a lock that is at risk stay short. */
+static struct instant patient_until(const struct step *step, enum request_kind kind)
+{
+    const struct machine *machine = step->machine;
+    struct instant now = step->event->now;
+    struct instant end = INSTANT_NEVER;
+
+    if (machine->state == STATE_RENEWING || machine->state == STATE_CHECKING) {
+        end = machine->at_risk ? now : hold_renewal_end(machine);
+    } else if (machine->state == STATE_RELEASING || machine->state == STATE_CONFIRMING) {
+        end = kind == REQUEST_LEAVE ? now : machine->release_until;
+    }
+    if (duration_to_ms(instant_until(now, end)) / 2 < PATIENT_MS) {
+        return (struct instant){0};
+    }
+    return instant_add(now, duration_from_ms(PATIENT_MS));
+}
+
 /* Returns the value for request.waiter_limit, which asks the backend to wake this waiter early. It
  * is 0 if the machine will not wait after a refusal. It is also 0 for a fail-closed acquisition
  * that counts attempts, because its attempts must be acquire_period apart. */
@@ -90,6 +110,7 @@ static struct request *send(const struct step *step, enum request_kind kind, enu
     request->kind = kind;
     request->wall_ms = step->event->wall_ms;
     request->give_up_at = part_of_lease_until(step, 2);
+    request->patient_until = patient_until(step, kind);
     request->unattended = step->machine->config.heartbeat.ns == 0;
     request->urgent = to >= STATE_HELD;
     request->waiter_limit = waiter_limit(step);

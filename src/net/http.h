@@ -19,6 +19,9 @@ struct http_request {
     const char *const *headers; /* "Name: value" lines, ended by NULL */
     struct bytes body;
     struct instant give_up_at;
+    /* If earlier requests could not connect in time, this one may take until then, even if that is
+     * after give_up_at, and use most of that time to connect. Zero: it may not. */
+    struct instant patient_until;
     const char *url;       /* the origin to send to; NULL: the client's own */
     size_t reply_size_max; /* 0: HTTP_BODY_SIZE_MAX */
     bool may_lag;          /* not urgent: the client may report the reply a few ms late */

@@ -117,7 +117,7 @@ static void recycle(struct client *client)
 static void start(struct client *client, struct transfer *transfer)
 {
     if (curl_multi_add_handle(client->multi, transfer->easy) == CURLM_OK) {
-        heap_set(&client->deadlines, &transfer->deadline, transfer->give_up_at);
+        heap_set(&client->deadlines, &transfer->deadline, transfer->plan.give_up_at);
     } else {
         transfer_fail_unsent(transfer);
         push_done(client, transfer);
@@ -161,7 +161,7 @@ static void start_waiting(struct client *client)
 static void add_waiting(struct client *client, struct transfer *transfer)
 {
     struct instant now = clock_now();
-    struct duration time = instant_until(now, transfer->give_up_at);
+    struct duration time = instant_until(now, transfer->plan.give_up_at);
 
     if (client->waiting.size == 0 && instant_before(client->connect_at, now)) {
         /* No request was waiting, so pause_after() must not count the time since connect_at as a

@@ -57,10 +57,11 @@ bool http_curl_awaits_name(CURL *easy)
 
 /* Without a connect timeout, a libcurl before 7.87 may spend a whole attempt on one dead address.
  * So the server's addresses are shuffled, and the next attempt may reach another one. */
-bool http_curl_set_connect_timeout(CURL *easy, long timeout_ms)
+bool http_curl_set_connect_limits(CURL *easy, long timeout_ms, long address_age_s)
 {
     if (http_curl_is_since(0x075700)) {
-        return curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, timeout_ms) == CURLE_OK;
+        return curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, timeout_ms) == CURLE_OK &&
+               curl_easy_setopt(easy, CURLOPT_DNS_CACHE_TIMEOUT, address_age_s) == CURLE_OK;
     }
     return curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)INT_MAX) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_DNS_SHUFFLE_ADDRESSES, 1L) == CURLE_OK &&

@@ -50,9 +50,10 @@ bool http_curl_may_have_sent(CURL *easy);
  * even by libcurl's own timeout, would block until getaddrinfo() returns. */
 bool http_curl_awaits_name(CURL *easy);
 
-/* Sets CURLOPT_CONNECTTIMEOUT_MS. Before 7.87 that timeout can block in a name lookup, so it is
- * disabled, and the caller must end the transfer at its deadline. Returns false on failure. */
-bool http_curl_set_connect_timeout(CURL *easy, long timeout_ms);
+/* Sets CURLOPT_CONNECTTIMEOUT_MS and CURLOPT_DNS_CACHE_TIMEOUT. Before 7.87 the first can block in
+ * a name lookup, so both are disabled, and the caller must end the transfer at its deadline.
+ * Returns false on failure. */
+bool http_curl_set_connect_limits(CURL *easy, long timeout_ms, long address_age_s);
 
 /* Before 7.87, libcurl writes to a TLS connection without MSG_NOSIGNAL, and with CURLOPT_NOSIGNAL
  * it does not ignore the SIGPIPE from a broken connection. The two functions below block and

@@ -80,13 +80,19 @@ static bool has_input(curl_socket_t fd)
            (errno != EAGAIN && errno != EWOULDBLOCK && errno != EINTR);
 }
 
+static bool is_doubtful(const struct http_curl_sockets *sockets,
+                        const struct http_curl_socket *socket)
+{
+    return socket->unwanted || instant_before(socket->used_at, sockets->silent_since);
+}
+
 bool http_curl_sockets_is_stale(struct http_curl_sockets *sockets, int port, struct instant now)
 {
     for (size_t i = 0; i < sockets->count; i++) {
         struct http_curl_socket *socket = &sockets->open[i];
 
         if (socket->port == port) {
-            bool doubtful = instant_before(socket->used_at, sockets->silent_since);
+            bool doubtful = is_doubtful(sockets, socket);
 
             socket->used_at = now;
             socket->idle = false;
@@ -130,7 +136,7 @@ size_t http_curl_sockets_count_idle(const struct http_curl_sockets *sockets, siz
     for (size_t i = 0; i < sockets->count && count < wanted; i++) {
         const struct http_curl_socket *socket = &sockets->open[i];
 
-        count += socket->idle && !instant_before(socket->used_at, sockets->silent_since) &&
+        count += socket->idle && !is_doubtful(sockets, socket) &&
                  instant_before(now, instant_add(socket->used_at, idle_max)) &&
                  !has_input(socket->fd);
     }
@@ -141,6 +147,13 @@ void http_curl_sockets_doubt(struct http_curl_sockets *sockets, struct instant s
 {
     if (instant_before(sockets->silent_since, sent_at)) {
         sockets->silent_since = sent_at;
+    }
+}
+
+void http_curl_sockets_doubt_others(struct http_curl_sockets *sockets, int port)
+{
+    for (size_t i = 0; i < sockets->count; i++) {
+        sockets->open[i].unwanted = sockets->open[i].port != 0 && sockets->open[i].port != port;
     }
 }
 

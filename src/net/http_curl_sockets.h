@@ -24,6 +24,7 @@ struct http_curl_socket {
     int port;               /* the local port; 0 until the first request */
     struct instant used_at; /* when its last request was sent */
     bool idle;              /* its last request has ended */
+    bool unwanted;          /* it leads to a server that fails */
 };
 
 struct http_curl_sockets {
@@ -63,6 +64,9 @@ size_t http_curl_sockets_count_idle(const struct http_curl_sockets *sockets, siz
 /* Records that a request sent at sent_at has timed out. Connections that were last used before then
  * count as stale. */
 void http_curl_sockets_doubt(struct http_curl_sockets *sockets, struct instant sent_at);
+
+/* Makes all connections that have been used count as stale, except the one with this local port. */
+void http_curl_sockets_doubt_others(struct http_curl_sockets *sockets, int port);
 
 /* CURLOPT_OPENSOCKETFUNCTION and CURLOPT_CLOSESOCKETFUNCTION; user is a struct
  * http_curl_sockets. */

@@ -20,9 +20,6 @@ enum {
     SENT_SIZE_MAX = 256 * 1024,
     /* Requests and replies rarely need a larger buffer, so a larger one is freed after use. */
     SIZE_KEPT = 16 * 1024,
-    /* This allows for three round trips around the world and one lost SYN, which is resent after a
-     * second (RFC 6298). If connecting takes longer, it is better to try another address. */
-    CONNECT_TIMEOUT_MS = 2000,
     /* This is libcurl's minimum for the upload buffer, and enough for the receive buffer. */
     CURL_BUFFER_SIZE = 16 * 1024,
 };
@@ -42,7 +39,7 @@ static int on_ready(void *user, char *remote, char *local, int remote_port, int 
         transfer->resent = true;
         return CURL_PREREQFUNC_ABORT;
     }
-    if (!instant_before(now, transfer->give_up_at)) {
+    if (!instant_before(now, transfer->plan.give_up_at)) {
         transfer->late = true;
         return CURL_PREREQFUNC_ABORT;
     }
@@ -124,7 +121,6 @@ static bool set_connection(CURL *easy, struct http_origin *origin)
     if (origin->no_proxy) {
         HTTP_CURL_SET(ok, easy, CURLOPT_NOPROXY, "*");
     }
-    ok &= http_curl_set_connect_timeout(easy, CONNECT_TIMEOUT_MS);
     HTTP_CURL_SET(ok, easy, CURLOPT_TCP_KEEPALIVE, 1L);
     HTTP_CURL_SET(ok, easy, CURLOPT_MAXAGE_CONN, (long)HTTP_CURL_IDLE_MAX_S);
     HTTP_CURL_SET(ok, easy, CURLOPT_BUFFERSIZE, (long)CURL_BUFFER_SIZE);
@@ -219,7 +215,7 @@ bool transfer_start(struct transfer *transfer, const struct http_request *reques
         .retry_after_ms = -1,
         .crc32 = -1,
     };
-    transfer->give_up_at = request->give_up_at;
+    transfer->plan = http_health_plan(&transfer->origin->health, request, clock_now());
     transfer->sent.size_max = SENT_SIZE_MAX;
     transfer->received.size_max =
         request->reply_size_max > 0 ? request->reply_size_max : HTTP_BODY_SIZE_MAX;
@@ -235,8 +231,9 @@ bool transfer_start(struct transfer *transfer, const struct http_request *reques
     HTTP_CURL_SET(ok, transfer->easy, CURLOPT_POSTFIELDS, body);
     HTTP_CURL_SET(ok, transfer->easy, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)transfer->sent.size);
     HTTP_CURL_SET(ok, transfer->easy, CURLOPT_HTTPHEADER, headers);
-    HTTP_CURL_SET(ok, transfer->easy, CURLOPT_FRESH_CONNECT, 0L);
-    return ok;
+    HTTP_CURL_SET(ok, transfer->easy, CURLOPT_FRESH_CONNECT, (long)transfer->plan.probe);
+    return ok && http_curl_set_connect_limits(transfer->easy, transfer->plan.connect_timeout_ms,
+                                              transfer->plan.address_age_s);
 }
 
 bool transfer_refresh(struct transfer *transfer)
@@ -338,6 +335,28 @@ static bool take_reply(struct transfer *transfer)
     return true;
 }
 
+static enum http_ending ending_of(const struct transfer *transfer, CURLcode code)
+{
+    if (transfer->reply.result == HTTP_REPLIED) {
+        return transfer->reply.status < 500 ? HTTP_ENDING_GOOD : HTTP_ENDING_SERVER_ERROR;
+    }
+    if (code == CURLE_COULDNT_RESOLVE_HOST || code == CURLE_COULDNT_RESOLVE_PROXY) {
+        return HTTP_ENDING_UNRESOLVED;
+    }
+    return code == CURLE_OPERATION_TIMEDOUT && transfer->attempts == 0 ? HTTP_ENDING_UNCONNECTED
+                                                                       : HTTP_ENDING_BROKEN;
+}
+
+static void record_ending(struct transfer *transfer, CURLcode code)
+{
+    struct http_origin *origin = transfer->origin;
+
+    if (http_health_record(&origin->health, &transfer->plan, ending_of(transfer, code),
+                           clock_now())) {
+        http_curl_sockets_doubt_others(&origin->sockets, transfer->port);
+    }
+}
+
 void transfer_finish(struct transfer *transfer, CURLcode code)
 {
     enum http_result result = transfer->attempts > 0 ? HTTP_IN_DOUBT : HTTP_NOT_SENT;
@@ -361,6 +380,7 @@ void transfer_finish(struct transfer *transfer, CURLcode code)
         explain(transfer, code, why, sizeof(why));
         fail(transfer, result, failure, why);
     }
+    record_ending(transfer, code);
 }
 
 bool transfer_awaits_name(const struct transfer *transfer)
@@ -395,6 +415,7 @@ void transfer_give_up(struct transfer *transfer)
     } else {
         fail(transfer, HTTP_NOT_SENT, DDBLOCK_UNAVAILABLE, "there was no connection in time");
     }
+    record_ending(transfer, CURLE_OPERATION_TIMEDOUT);
 }
 
 static void empty(struct buffer *buffer)

@@ -8,6 +8,7 @@
 #include "base/heap.h"
 #include "net/http.h"
 #include "net/http_curl_common.h"
+#include "net/http_curl_health.h"
 #include "net/http_curl_reply.h"
 #include "net/http_curl_sockets.h"
 #include "wire/url.h"
@@ -19,6 +20,7 @@ struct http_origin {
     bool no_proxy; /* the environment names no proxy */
     struct http_curl_trust trust;
     struct http_curl_sockets sockets;
+    struct http_health health;
 };
 
 /* A transfer that is zeroed except for origin is ready for transfer_start(). */
@@ -32,7 +34,7 @@ struct transfer {
     struct http_curl_headers headers;
     struct buffer sent;
     struct buffer received;
-    struct instant give_up_at;
+    struct http_plan plan;
     struct http_curl_reply header;
     size_t read;  /* how many bytes of the body on_read() has passed on */
     int attempts; /* how often libcurl was about to send the request */

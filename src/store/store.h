@@ -54,7 +54,8 @@ struct backend;
 
 struct backend_operations {
     /* Accepts a request. At most backend.capacity are pending at once. Each gets exactly one reply,
-     * no later than shortly after its give_up_at. Cannot fail: errors are reported in the reply. */
+     * no later than shortly after its give_up_at or patient_until. Cannot fail: errors are
+     * reported in the reply. */
     void (*submit)(struct backend *backend, const struct submission *submission);
 
     /* Waits until a reply is ready, wake() is called, or the instant has come. May return early.

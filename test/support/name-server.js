@@ -9,13 +9,12 @@
 "use strict";
 
 const dgram = require("dgram");
+const { once } = require("events");
 
 const HEADER_SIZE = 12;
 const TYPE_A = 1;
 const TYPE_CNAME = 5;
 const CODES = { found: 0, nodata: 0, alias: 0, servfail: 2, nxdomain: 3, notimp: 4, refused: 5 };
-const rules = process.argv.slice(3).map(rule => rule.split(/[=,]/));
-const server = dgram.createSocket("udp4");
 
 /* The name ends with an empty label; its type and class follow. */
 function readQuestion(query)
@@ -36,16 +35,42 @@ function record(type, data)
     return Buffer.from([0xc0, HEADER_SIZE, 0, type, 0, 1, 0, 0, 0, 60, 0, data.length, ...data]);
 }
 
-server.on("message", (query, from) =>
+/* Starts a server, and returns its socket. decide("NAME A") returns { answer, delayMs, addresses }. */
+async function serveNames(address, decide)
 {
-    const { name, isA, bytes } = readQuestion(query);
-    const [, answer = "nxdomain", delayMs = 0] = rules.find(([pattern]) => `${name} ${isA ? "A" : "AAAA"}`.match(pattern)) ?? [];
-    const records = { found: isA && [record(TYPE_A, [127, 0, 0, 1])], alias: [record(TYPE_CNAME, Buffer.from("\x05other\0"))] }[answer] || [];
-    const header = Buffer.from([query[0], query[1], 0x81, 0x80 | CODES[answer], 0, 1, 0, records.length, 0, 0, 0, 0]);
+    const server = dgram.createSocket("udp4");
+    let closed = false;
 
-    if (answer !== "silent")
+    server.on("close", () => closed = true);
+    server.on("message", (query, from) =>
     {
-        setTimeout(() => server.send(Buffer.concat([header, bytes, ...records]), from.port, from.address), delayMs);
-    }
-});
-server.bind(53, process.argv[2], () => console.log("ready"));
+        const { name, isA, bytes } = readQuestion(query);
+        const { answer = "nxdomain", delayMs = 0, addresses = ["127.0.0.1"] } = decide(`${name} ${isA ? "A" : "AAAA"}`);
+        const records = {
+            found: isA && addresses.map(each => record(TYPE_A, each.split(".").map(Number))),
+            alias: [record(TYPE_CNAME, Buffer.from("\x05other\0"))]
+        }[answer] || [];
+        const header = Buffer.from([query[0], query[1], 0x81, 0x80 | CODES[answer], 0, 1, 0, records.length, 0, 0, 0, 0]);
+
+        if (answer !== "silent")
+        {
+            setTimeout(() => closed || server.send(Buffer.concat([header, bytes, ...records]), from.port, from.address), delayMs);
+        }
+    });
+    await once(server.bind(53, address), "listening");
+    return server;
+}
+
+if (require.main === module)
+{
+    const rules = process.argv.slice(3).map(rule => rule.split(/[=,]/));
+
+    serveNames(process.argv[2], question =>
+    {
+        const [, answer, delayMs] = rules.find(([pattern]) => question.match(pattern)) ?? [];
+
+        return { answer, delayMs };
+    }).then(() => console.log("ready"));
+}
+
+module.exports = { serveNames };

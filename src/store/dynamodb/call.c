@@ -126,6 +126,8 @@ static ddblock_status send_once(struct dynamodb_call *call, struct attempt *atte
     attempt->skew_ms = aws_session_describe(session).skew_ms;
     request.url = aws_session_url(session);
     began = clock_now();
+    request.patient_until =
+        instant_min(request.give_up_at, instant_add(began, duration_from_ms(PATIENT_MS)));
     client->operations->submit(client, &request);
     while ((reply = client->operations->take_reply(client)) == NULL) {
         client->operations->wait(client, request.give_up_at);

@@ -21,6 +21,20 @@ TEST(a_connection_is_used_again)
     http_case_close(&c);
 }
 
+TEST(two_server_errors_lead_to_a_new_connection)
+{
+    const char *error = "HTTP/1.1 500 X\r\nContent-Length: 0\r\n\r\n";
+    struct http_case c;
+
+    http_case_open(&c, STEPS({STEP_REPLY, error}, {STEP_REPLY, error}));
+    assert_int_equal(http_case_ask(&c)->status, 500);
+    assert_int_equal(http_case_ask(&c)->status, 500);
+    assert_int_equal(http_server_connections(c.server), 1);
+    http_case_expect_200(&c);
+    assert_int_equal(http_server_connections(c.server), 2);
+    http_case_close(&c);
+}
+
 /* libcurl would send the request a second time: then the server would have seen three. */
 static void dying_connection(struct http_case *c)
 {

@@ -1,0 +1,45 @@
+/* http_curl_health.h - decides from a client's recent failures how its next request connects.
+ *
+ * One failure changes nothing: usually a single connection has died, and the known address still
+ * works, even if the name server does not. docs/aws.md, "Bad networks". */
+#ifndef NET_HTTP_CURL_HEALTH_H
+#define NET_HTTP_CURL_HEALTH_H
+
+#include "net/http.h"
+
+enum http_ending {
+    HTTP_ENDING_GOOD,         /* a reply with a status below 500 */
+    HTTP_ENDING_SERVER_ERROR, /* any other reply */
+    HTTP_ENDING_UNRESOLVED,   /* the name lookup failed */
+    HTTP_ENDING_UNCONNECTED,  /* the time was over before there was a connection */
+    HTTP_ENDING_BROKEN,       /* any other failure */
+};
+
+/* What has happened since the last good reply. It starts zeroed. */
+struct http_health {
+    unsigned failures;      /* requests that were under way together count as one */
+    bool unconnected;       /* one of them ended as HTTP_ENDING_UNCONNECTED */
+    bool unresolved;        /* the last one ended as HTTP_ENDING_UNRESOLVED */
+    bool server_error;      /* one of them ended as HTTP_ENDING_SERVER_ERROR */
+    int64_t probe_pause_ms; /* the pause after the latest probe; 0 before the first */
+    struct instant probe_at;
+};
+
+/* How one request connects. */
+struct http_plan {
+    struct instant give_up_at;
+    long connect_timeout_ms;
+    long address_age_s; /* the result of an older name lookup is not used */
+    bool probe;         /* it opens a new connection, in search of a server that works */
+    unsigned failures;  /* the client's count when the request began */
+};
+
+struct http_plan http_health_plan(struct http_health *health, const struct http_request *request,
+                                  struct instant now);
+
+/* Records how a request has ended. Returns true if it was a probe that succeeded while all other
+ * requests were failing. The other connections should then be replaced. */
+bool http_health_record(struct http_health *health, const struct http_plan *plan,
+                        enum http_ending ending, struct instant now);
+
+#endif

@@ -1,0 +1,211 @@
+/* network_test.js - the tool on bad networks, over HTTPS and with the C library's own resolver.
+ *
+ *     node test/aws/network_test.js [PATTERN]
+ *
+ * The conditions mostly wait, so they run at the same time. The tool's timeouts leave some of them less than a second
+ * to spare. So the test raises its priority, and repeats a condition that failed while the machine stalled. */
+"use strict";
+
+const assert = require("assert");
+const { execFileSync } = require("child_process");
+const crypto = require("crypto");
+const { once } = require("events");
+const fs = require("fs");
+const os = require("os");
+const path = require("path");
+const { test } = require("node:test");
+const { setTimeout: sleep } = require("timers/promises");
+
+const { BadNetwork } = require("../support/bad-network");
+const { unhurried, watch } = require("../support/stalls");
+const { DDBLOCK } = require("../support/tap");
+
+const ENDPOINT = process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT;
+const TABLE = `network-${crypto.randomUUID()}`;
+const ENV = {
+    PATH: process.env.PATH,
+    LD_LIBRARY_PATH: process.env.LD_LIBRARY_PATH,
+    ASAN_OPTIONS: "detect_leaks=0", /* libcurl leaves a lookup that hangs behind, as we ask it to */
+    DDBLOCK_CONFIG: "/dev/null",
+    AWS_EC2_METADATA_DISABLED: "true",
+    AWS_REGION: "us-east-1"
+};
+const BOTH = { fronts: ["old", "new"] };
+const MOVED = { oldDead: true, fronts: ["new"] };
+const FIRST_DEAD = { nameServers: 2, firstNameServerDead: true };
+const NO_NAMES = { failedLookups: Infinity };
+
+/* These three prepare a source of credentials, and return its variables. */
+function staticKeys()
+{
+    return { AWS_ACCESS_KEY_ID: "test", AWS_SECRET_ACCESS_KEY: "test" };
+}
+
+function webIdentity(home)
+{
+    fs.writeFileSync(`${home}/token`, "test");
+    return { AWS_ROLE_ARN: "arn:aws:iam::111122223333:role/job", AWS_WEB_IDENTITY_TOKEN_FILE: `${home}/token` };
+}
+
+function expiredLogin(home)
+{
+    fs.mkdirSync(`${home}/.aws/sso/cache`, { recursive: true });
+    fs.writeFileSync(`${home}/.aws/config`, "[default]\nsso_session = s\nsso_account_id = 111122223333\nsso_role_name = job\n" +
+        "[sso-session s]\nsso_region = us-east-1\nsso_start_url = https://keys.example.test\n");
+    fs.writeFileSync(`${home}/.aws/sso/cache/${crypto.createHash("sha1").update("s").digest("hex")}.json`, JSON.stringify({
+        accessToken: "old", expiresAt: "2020-01-01T00:00:00Z", refreshToken: "test",
+        clientId: "test", clientSecret: "test", registrationExpiresAt: "2100-01-01T00:00:00Z"
+    }));
+    return {};
+}
+
+/* The outage that docs/concepts.md promises for a job, less the time that this test needs to notice a heartbeat and to
+ * end the outage. test/unit/cli/outages_test.c checks the whole table exactly, in simulated time. */
+function promisedMs(lease)
+{
+    const page = fs.readFileSync(path.join(__dirname, "../../docs/concepts.md"), "utf8");
+
+    return page.match(new RegExp(`^\\| ${lease},.* ([\\d.]+) s \\|$`, "m"))[1] * 1000 - 200;
+}
+
+/* "faults" are there from the start. "later" begin under the job, which then runs for a whole lease, or for "seconds". */
+const CONDITIONS = {
+    "the promised outage, with a lease of a minute": { lease: 60, later: { outageMs: promisedMs("1 min") } },
+    "the address moves, and the first name server dies": { lease: 60, faults: { nameServers: 2 }, later: { ...MOVED, ...FIRST_DEAD } },
+    "an outage of 20 s": { lease: 30, later: { down: true }, upAfterMs: 20000 },
+    "one of two addresses returns from an outage": { lease: 30, faults: BOTH, later: { down: true, oldDead: true }, upAfterMs: 17000 },
+    "the connection closes, and handshakes get slow": { lease: 30, later: { connections: "closed", handshakeMs: 2200 } },
+    "the connection goes silent": { later: { connections: "silent" } },
+    "the connection goes silent, and lookups fail": { later: { connections: "silent", ...NO_NAMES } },
+    "the connection closes, and lookups fail": { later: { connections: "closed", ...NO_NAMES } },
+    "the address moves": { later: MOVED },
+    "one of two addresses dies": { faults: BOTH, later: { oldDead: true } },
+    "the server answers 500, and its name moves": { later: { oldErrors: Infinity, fronts: ["new"] }, errorsMax: 2 },
+    "the server answers 500 for a while, and lookups fail": { lease: 20, later: { oldErrors: 4, ...NO_NAMES } },
+    "replies get slow": { later: { replyMs: 1500 } },
+    "the promised outage, with the default lease": { later: { outageMs: promisedMs("10 s") } },
+    "handshakes get slow before a fail-closed release": { flags: "--fail-closed", later: { connections: "closed", handshakeMs: 2200 }, seconds: 0 },
+    "a container is stopped in an outage": { lease: 60, later: { down: true }, seconds: 0, stopped: true, status: 143 },
+
+    "a healthy network": { flags: "--no-wait" },
+    "slow lookups": { faults: { lookupMs: 3000 } },
+    "slow lookups, without waiting": { flags: "--no-wait", faults: { lookupMs: 3000 } },
+    "a dead first name server": { faults: FIRST_DEAD },
+    "a dead first name server, without waiting": { flags: "--no-wait", faults: FIRST_DEAD },
+    "a dead first name server, with a lease that is over by then": { lease: 4, faults: FIRST_DEAD },
+    "a dead first name server, with a lease that is nearly over by then": { lease: 6, faults: FIRST_DEAD, later: {} },
+    "a dead first name server, fail-closed": { flags: "--fail-closed", faults: FIRST_DEAD },
+    "a dead first name server, for a list": { command: `list --table ${TABLE}`, faults: FIRST_DEAD },
+    "a dead first name server, for a new table": { command: `table create ${TABLE}-2`, faults: FIRST_DEAD },
+    "a lost lookup": { flags: "--no-wait", faults: { lostLookups: 1 } },
+    "two failed lookups": { flags: "--no-wait", faults: { failedLookups: 2 } },
+    "slow handshakes": { flags: "--no-wait", faults: { handshakeMs: 2200 } },
+    "a stalled handshake": { flags: "--no-wait", faults: { stalledHandshakes: 1 } },
+    "one dead address of two": { flags: "--no-wait", faults: { ...BOTH, oldDead: true } },
+    "no living address": { flags: "--no-wait", faults: { oldDead: true }, status: 69, says: /cannot reach table/ },
+
+    "STS replies slowly": { keys: webIdentity, faults: { keysReplyMs: 6000 } },
+    "STS has slow handshakes": { keys: webIdentity, faults: { keysHandshakeMs: 4000 } },
+    "STS with a dead first name server": { keys: webIdentity, faults: FIRST_DEAD },
+    "STS with a twentieth of a processor": { keys: webIdentity, starved: true },
+    "STS cannot be reached": { keys: webIdentity, command: `list --table ${TABLE}`, faults: { down: true }, status: 69, says: /cannot reach https:..keys/ },
+    "SSO with a dead first name server": { keys: expiredLogin, faults: FIRST_DEAD }
+};
+
+async function starve(child)
+{
+    while (child.kill("SIGSTOP"))
+    {
+        await sleep(95);
+        child.kill("SIGCONT");
+        await sleep(5);
+    }
+}
+
+async function play(network, condition)
+{
+    const { lease = 10, seconds = lease, flags = `--wait 60s --lease ${lease}s`, keys = staticKeys, later } = condition;
+    const { command = `run --table ${TABLE} ${flags} ${crypto.randomUUID()} -- cat` } = condition;
+
+    await network.open(condition.faults ?? {});
+    const child = network.start([DDBLOCK, ...command.split(" ")], { ...ENV, ...keys(network.directory) });
+
+    if (later)
+    {
+        child.stdin.write("the job runs\n");
+        await Promise.race([once(child.stdout, "data"), child.ended]);
+        network.change(later);
+        if (condition.upAfterMs)
+        {
+            setTimeout(() => network.change({ down: false }), condition.upAfterMs).unref();
+        }
+        await Promise.race([sleep(seconds * 1000), child.ended]);
+    }
+    if (condition.stopped) /* as by "docker stop" */
+    {
+        child.kill("SIGTERM");
+        setTimeout(() => child.kill("SIGKILL"), 10000).unref();
+    }
+    else
+    {
+        child.stdin.destroy();
+    }
+    if (condition.starved)
+    {
+        await starve(child);
+    }
+    const { status, output } = await child.ended;
+    const story = `status ${status}\n${output}${network.events.join("\n")}`;
+
+    assert.equal(status, condition.status ?? 0, story);
+    assert.match(output, condition.says ?? /^/, story);
+    assert.ok(network.events.filter(event => event.endsWith(": 500")).length <= (condition.errorsMax ?? Infinity), story);
+}
+
+function whyNot()
+{
+    try
+    {
+        execFileSync("unshare", ["--mount", "true"], { stdio: "ignore" });
+    }
+    catch
+    {
+        return "it needs root and a mount namespace";
+    }
+    return ENDPOINT ? false : "no DynamoDB to test with";
+}
+
+test("bad networks", { skip: whyNot(), concurrency: true }, async t =>
+{
+    const directory = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-network-"));
+    const pem = `${directory}/server.pem`;
+    const names = Object.keys(CONDITIONS).filter(name => name.match(process.argv[2]));
+    const stalls = watch(ENDPOINT);
+
+    t.after(() =>
+    {
+        stalls.stop();
+        fs.rmSync(directory, { recursive: true });
+    });
+    try
+    {
+        os.setPriority(os.constants.priority.PRIORITY_HIGH);
+    }
+    catch (error)
+    {
+        t.diagnostic(`the priority stays as it is: ${error.message}`);
+    }
+    execFileSync("openssl", ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "1",
+        "-subj", "/CN=ddblock test", "-addext", "subjectAltName=DNS:*.example.test", "-keyout", pem, "-out", pem], { stdio: "pipe" });
+    execFileSync(DDBLOCK, ["table", "create", "--endpoint", ENDPOINT, TABLE], { env: { ...ENV, ...staticKeys(), HOME: directory } });
+    await Promise.all(names.map((name, index) => t.test(name, async each =>
+    {
+        await sleep(index * 500); /* so that the starts do not slow each other down */
+        await unhurried(stalls, each, () =>
+        {
+            const network = new BadNetwork(ENDPOINT, pem, fs.mkdtempSync(`${directory}/home-`));
+
+            return play(network, CONDITIONS[name]).finally(() => network.close());
+        });
+    })));
+});

@@ -1,0 +1,233 @@
+/* bad-network.js - two name servers and HTTPS fronts of an emulator, on loopback, with faults that a test switches on.
+ *
+ * The table's name leads to the fronts "old" and "new". A third front is a fake of STS and SSO, which no emulator has.
+ * It needs root, for port 53 and to give each program its own /etc/resolv.conf in a mount namespace. */
+"use strict";
+
+const { execFileSync } = require("child_process");
+const { randomInt } = require("crypto");
+const { once } = require("events");
+const fs = require("fs");
+const https = require("https");
+const net = require("net");
+const path = require("path");
+const { setTimeout: sleep } = require("timers/promises");
+
+const { forward, readBody } = require("./faults");
+const { serveNames } = require("./name-server");
+const { start } = require("./tap");
+
+const HEALTHY = {
+    fronts: ["old"], /* what the table's name leads to */
+    nameServers: 1,
+    firstNameServerDead: false,
+    lookupMs: 0,
+    lostLookups: 0, /* so many get no answer */
+    failedLookups: 0, /* so many get SERVFAIL */
+    stalledHandshakes: 0, /* so many never end */
+    handshakeMs: 0,
+    replyMs: 0,
+    keysHandshakeMs: 0, /* these two are for STS and SSO */
+    keysReplyMs: 0,
+    oldDead: false, /* the old front drops all packets */
+    oldErrors: 0, /* it answers so many requests with HTTP 500 */
+    down: false, /* all packets are dropped, including lookups */
+    outageMs: 0 /* the next request is lost, and the network is down for so long from then on */
+};
+
+/* Makes the kernel drop or pass all packets for these sockets, with a filter of one instruction that returns how many
+ * bytes to keep: socket(7), SO_ATTACH_FILTER. Node.js cannot set that option, so Perl does. */
+function dropPackets(sockets, drop)
+{
+    const descriptors = sockets.map(socket => socket._handle?.fd).filter(fd => fd >= 0);
+    const program = `
+        my ($SOL_SOCKET, $SO_ATTACH_FILTER, $BPF_RET) = (1, 26, 6);
+        my $filter = pack("S x2 L", $BPF_RET, ${drop ? 0 : 0xffffffff});
+        for my $fd (3 .. ${2 + descriptors.length}) {
+            open(my $socket, "<&=", $fd) or die $!;
+            setsockopt($socket, $SOL_SOCKET, $SO_ATTACH_FILTER, pack("S x![P] P", 1, $filter)) or die $!;
+        }`;
+
+    if (descriptors.length > 0)
+    {
+        execFileSync("perl", ["-e", program], { stdio: ["ignore", "ignore", "inherit", ...descriptors] });
+    }
+}
+
+function keysReply(url)
+{
+    const end = new Date(Date.now() + 3600 * 1000);
+
+    if (url === "/token")
+    {
+        return JSON.stringify({ accessToken: "test", expiresIn: 3600 });
+    }
+    if (url.startsWith("/federation/"))
+    {
+        return JSON.stringify({ roleCredentials: { accessKeyId: "test", secretAccessKey: "test", sessionToken: "test", expiration: +end } });
+    }
+    return "<Result><Credentials><AccessKeyId>test</AccessKeyId><SecretAccessKey>test</SecretAccessKey>" +
+        `<SessionToken>test</SessionToken><Expiration>${end.toISOString()}</Expiration></Credentials></Result>`;
+}
+
+class BadNetwork
+{
+    faults = { ...HEALTHY };
+    events = []; /* what the servers saw, to explain a failure */
+    #began = performance.now();
+    #prefix = `127.${randomInt(1, 255)}.${randomInt(256)}`;
+    #port = 0;
+    #fronts = {};
+    #nameServers = [];
+    #dropping = new Set();
+
+    /* pemFile has a key and a certificate for *.example.test. The directory is the programs' home. */
+    constructor(emulator, pemFile, directory)
+    {
+        Object.assign(this, { emulator: new URL(emulator), pemFile, directory });
+    }
+
+    async open(faults)
+    {
+        for (const [index, name] of ["old", "new", "keys"].entries())
+        {
+            await this.#openFront(name, `${this.#prefix}.${index + 1}`);
+        }
+        this.change(faults);
+        for (let index = 0; index < this.faults.nameServers; index++)
+        {
+            const address = `${this.#prefix}.${53 + index}`;
+
+            this.#nameServers.push(await serveNames(address, question => this.#lookUp(index, question)));
+            fs.appendFileSync(path.join(this.directory, "resolv.conf"), `nameserver ${address}\n`);
+        }
+    }
+
+    close()
+    {
+        this.change({ connections: "closed" });
+        Object.values(this.#fronts).forEach(front => front.listener.close());
+        this.#nameServers.forEach(server => server.close());
+    }
+
+    /* Sets members of HEALTHY. "connections" affects only those that are open now: they are "closed" or go "silent". */
+    change({ connections, ...faults })
+    {
+        const dropping = new Set();
+
+        Object.assign(this.faults, faults);
+        for (const [name, { listener, sockets }] of Object.entries(this.#fronts))
+        {
+            const dead = this.faults.down || (name === "old" && this.faults.oldDead);
+
+            if (connections === "closed")
+            {
+                sockets.forEach(socket => socket.destroy());
+            }
+            if (dead || connections === "silent")
+            {
+                sockets.forEach(socket => dropping.add(socket));
+            }
+            if (dead)
+            {
+                dropping.add(listener);
+            }
+        }
+        dropPackets([...this.#dropping].filter(socket => !dropping.has(socket)), false);
+        dropPackets([...dropping].filter(socket => !this.#dropping.has(socket)), true);
+        this.#dropping = dropping;
+        this.#note(JSON.stringify({ connections, ...faults }));
+    }
+
+    /* Starts a program in this network, as start() of tap.js does. */
+    start(words, env)
+    {
+        return start("unshare", ["--mount", "sh", "-c", 'mount --bind resolv.conf /etc/resolv.conf && exec "$@"', "sh", ...words], {
+            cwd: this.directory,
+            stdio: "pipe",
+            env: {
+                HOME: this.directory,
+                AWS_CA_BUNDLE: this.pemFile,
+                AWS_ENDPOINT_URL: `https://keys.example.test:${this.#port}`,
+                AWS_ENDPOINT_URL_DYNAMODB: `https://table.example.test:${this.#port}`,
+                ...env
+            }
+        });
+    }
+
+    #note(event)
+    {
+        this.events.push(`${Math.round(performance.now() - this.#began)} ms: ${event}`);
+    }
+
+    #lookUp(server, question)
+    {
+        const faults = this.faults;
+        const isA = question.endsWith(" A");
+        const fronts = question.startsWith("keys.") ? ["keys"] : faults.fronts;
+
+        this.#note(`name server ${server}: ${question}`);
+        if (faults.down || (server === 0 && faults.firstNameServerDead) || (isA && faults.lostLookups-- > 0))
+        {
+            return { answer: "silent" };
+        }
+        return {
+            answer: isA && faults.failedLookups-- > 0 ? "servfail" : "found",
+            delayMs: faults.lookupMs,
+            addresses: fronts.map(name => this.#fronts[name].address)
+        };
+    }
+
+    async #openFront(name, address)
+    {
+        const pem = fs.readFileSync(this.pemFile);
+        const sockets = [];
+        const server = https.createServer({ cert: pem, key: pem }, (request, response) =>
+            this.#answer(name, request, response).catch(() => response.destroy()));
+        const listener = net.createServer({ pauseOnConnect: true, noDelay: true }, async socket =>
+        {
+            this.#note(`${name}: connection`);
+            sockets.push(socket.on("error", () => socket.destroy()));
+            await sleep(name === "keys" ? this.faults.keysHandshakeMs : this.faults.handshakeMs);
+            if (this.faults.stalledHandshakes-- <= 0 && !socket.destroyed)
+            {
+                server.emit("connection", socket);
+            }
+        });
+
+        server.keepAliveTimeout = 0;
+        this.#fronts[name] = { address, listener, sockets };
+        await once(listener.listen(this.#port, address), "listening");
+        this.#port = listener.address().port;
+    }
+
+    async #answer(name, request, response)
+    {
+        const body = await readBody(request);
+        let reply;
+
+        if (this.faults.outageMs > 0)
+        {
+            setTimeout(() => this.change({ down: false }), this.faults.outageMs).unref();
+            this.change({ down: true, outageMs: 0 });
+            return;
+        }
+        if (name === "keys")
+        {
+            reply = { status: 200, body: keysReply(request.url) };
+        }
+        else if (name === "old" && this.faults.oldErrors-- > 0)
+        {
+            reply = { status: 500, body: '{"__type":"InternalServerError"}' };
+        }
+        else
+        {
+            reply = await forward(this.emulator, request, body);
+        }
+        await sleep(name === "keys" ? this.faults.keysReplyMs : this.faults.replyMs);
+        this.#note(`${name}: ${reply.status}`);
+        response.writeHead(reply.status).end(reply.body);
+    }
+}
+
+module.exports = { BadNetwork };

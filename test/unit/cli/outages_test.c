@@ -1,0 +1,142 @@
+/* outages_test.c - derives the table of outages in docs/concepts.md from the worst case.
+ *
+ * The real machine, connection rules and kill times run in simulated time. An outage begins just
+ * before a heartbeat, and every request that begins during it fails. test/aws/network_test.js has
+ * outages of a real network. */
+#include "support/testing.h"
+
+#include "core/machine.h"
+#include "net/http_curl_health.h"
+#include "supervisor/kill_times.h"
+
+/* The time to connect and get a reply after the outage. */
+enum { REPLY_MS = 40 };
+
+enum { SEEDS = 300 };
+
+struct holder {
+    struct machine machine;
+    struct effects effects;
+    struct http_health health;
+    struct instant now;
+    struct guid fresh;
+    uint32_t random;
+};
+
+static struct instant after_ms(struct instant from, int64_t ms)
+{
+    return instant_add(from, duration_from_ms(ms));
+}
+
+static void step(struct holder *holder, enum event_kind kind, const struct outcome *outcome)
+{
+    struct event event = {
+        .kind = kind, .now = holder->now, .fresh = &holder->fresh, .outcome = outcome};
+
+    holder->random = holder->random * 1664525 + 1013904223;
+    memcpy(&holder->fresh, &holder->random, sizeof(holder->random));
+    /* The first heartbeat comes as late as it can. */
+    event.random = holder->machine.announced ? holder->random : UINT32_MAX;
+    event.quota_empty = holder->random % 3 == 0;
+    holder->effects = machine_step(&holder->machine, &event);
+}
+
+/* False if the lock is lost before it sends another request. */
+static bool await_request(struct holder *holder)
+{
+    while (holder->effects.request.kind == REQUEST_NONE && holder->machine.state != STATE_LOST) {
+        holder->now = holder->effects.wake_at;
+        step(holder, EVENT_TICK, NULL);
+    }
+    return holder->machine.state != STATE_LOST;
+}
+
+static void fail_request(struct holder *holder, bool silent)
+{
+    const struct outcome failed = {.kind = OUTCOME_IN_DOUBT, .status = DDBLOCK_UNAVAILABLE};
+    const struct http_request request = {.give_up_at = holder->effects.request.give_up_at,
+                                         .patient_until = holder->effects.request.patient_until};
+    struct http_plan plan = http_health_plan(&holder->health, &request, holder->now);
+    enum http_ending ending = HTTP_ENDING_SERVER_ERROR;
+
+    if (silent && holder->machine.failures == 0) { /* it is sent on the open connection */
+        ending = HTTP_ENDING_BROKEN;
+        holder->now = plan.give_up_at;
+    } else if (silent) {
+        ending = HTTP_ENDING_UNCONNECTED;
+        holder->now = instant_min(plan.give_up_at, after_ms(holder->now, plan.connect_timeout_ms));
+    }
+    (void)http_health_record(&holder->health, &plan, ending, holder->now);
+    step(holder, EVENT_REPLY, &failed);
+}
+
+/* Returns the time from the first heartbeat to the last try that could renew the lock with spare_ms
+ * of the lease left. */
+static int64_t survived_ms(int64_t lease_ms, int64_t spare_ms, bool silent, uint32_t seed)
+{
+    const struct machine_config config = {
+        .kind = DDBLOCK_FAIL_OPEN,
+        .lease_ms = lease_ms,
+        .heartbeat = duration_from_ms(lease_ms / 3),
+        .poll = duration_from_ms(100),
+        .drift_ppm = 500,
+    };
+    struct holder holder = {.random = seed};
+    struct instant first;
+    struct instant last;
+
+    machine_init(&holder.machine, &config, &(struct machine_params){0});
+    step(&holder, EVENT_ACQUIRE, NULL);
+    step(&holder, EVENT_REPLY, &(struct outcome){.kind = OUTCOME_APPLIED, .token = 1});
+    assert_true(await_request(&holder));
+    first = last = holder.now;
+    while (await_request(&holder) &&
+           instant_before(after_ms(holder.now, REPLY_MS + spare_ms), holder.machine.deadline)) {
+        last = holder.now;
+        fail_request(&holder, silent);
+    }
+    return duration_to_ms(instant_until(first, last));
+}
+
+/* The promise must be kept, and must not be much less than what could be promised. */
+static void expect_worst(int64_t lease_ms, int64_t spare_ms, double promised_s)
+{
+    int64_t promised_ms = (int64_t)(promised_s * 1000);
+    int64_t worst_ms = INT64_MAX;
+
+    for (uint32_t seed = 0; seed < 2 * SEEDS; seed++) {
+        int64_t ms = survived_ms(lease_ms, spare_ms, seed < SEEDS, seed);
+
+        worst_ms = ms < worst_ms ? ms : worst_ms;
+    }
+    print_message("promised: %g s; worst case: %lld ms\n", promised_s, (long long)worst_ms);
+    assert_in_range(worst_ms, promised_ms, promised_ms + lease_ms / 20);
+}
+
+TEST(the_table_has_the_worst_cases)
+{
+    FILE *page = fopen(DDBLOCK_SOURCE_DIR "/docs/concepts.md", "re");
+    char line[256];
+    int rows = 0;
+
+    assert_non_null(page);
+    while (fgets(line, sizeof(line), page) != NULL) {
+        int lease;
+        char unit;
+        double program_s;
+        double job_s;
+
+        if (sscanf(line, "| %d %c%*[^|]|%*[^|]| %lf s | %lf s |", &lease, &unit, &program_s,
+                   &job_s) == 4) {
+            int64_t lease_ms = lease * (unit == 'm' ? 60000 : 1000);
+            struct kill_times times;
+
+            kill_times_init(&times, lease_ms, kill_times_grace_ms(lease_ms));
+            expect_worst(lease_ms, 0, program_s);
+            expect_worst(lease_ms, times.terminate_ms, job_s);
+            rows++;
+        }
+    }
+    (void)fclose(page);
+    assert_int_equal(rows, 3);
+}

@@ -1,0 +1,100 @@
+/* http_curl_health_test.c - how requests connect after failures. */
+#include "support/testing.h"
+
+#include "net/http_curl_health.h"
+
+static struct instant at(int64_t ms)
+{
+    return instant_add((struct instant){0}, duration_from_ms(ms));
+}
+
+static struct http_plan begin(struct http_health *health, int64_t ms)
+{
+    struct http_request request = {.give_up_at = at(ms + 5000), .patient_until = at(ms + 6000)};
+
+    return http_health_plan(health, &request, at(ms));
+}
+
+static void end_twice(struct http_health *health, enum http_ending ending)
+{
+    for (int i = 0; i < 2; i++) {
+        struct http_plan plan = begin(health, 0);
+
+        (void)http_health_record(health, &plan, ending, at(0));
+    }
+}
+
+TEST(only_slow_connecting_lengthens_a_request_that_allows_it)
+{
+    struct http_health health = {0};
+    struct http_request hurried = {.give_up_at = at(5000)};
+
+    end_twice(&health, HTTP_ENDING_BROKEN);
+    assert_int_equal(begin(&health, 0).give_up_at.ns, at(5000).ns);
+    assert_int_equal(begin(&health, 0).address_age_s, 1);
+    end_twice(&health, HTTP_ENDING_UNCONNECTED);
+    assert_int_equal(begin(&health, 0).give_up_at.ns, at(6000).ns);
+    assert_int_equal(begin(&health, 0).connect_timeout_ms, 5800);
+    assert_int_equal(http_health_plan(&health, &hurried, at(0)).connect_timeout_ms, 2000);
+    end_twice(&health, HTTP_ENDING_GOOD);
+    assert_int_equal(begin(&health, 0).connect_timeout_ms, 2000);
+    assert_int_equal(begin(&health, 0).address_age_s, 60);
+}
+
+TEST(connections_that_die_together_do_not_cost_the_address)
+{
+    struct http_health health = {0};
+    struct http_plan first = begin(&health, 0);
+    struct http_plan second = begin(&health, 0);
+
+    (void)http_health_record(&health, &first, HTTP_ENDING_BROKEN, at(1000));
+    (void)http_health_record(&health, &second, HTTP_ENDING_BROKEN, at(1000));
+    assert_int_equal(begin(&health, 1000).address_age_s, 60);
+}
+
+TEST(a_failed_lookup_is_not_taken_from_the_cache)
+{
+    struct http_health health = {0};
+    struct http_plan plan = begin(&health, 0);
+
+    (void)http_health_record(&health, &plan, HTTP_ENDING_UNRESOLVED, at(0));
+    assert_int_equal(begin(&health, 0).address_age_s, 0);
+}
+
+/* Counts the probes in a minute with a request each millisecond. */
+static int probes_in_storm(int good_every)
+{
+    struct http_health health = {0};
+    int probes = 0;
+
+    for (int ms = 1; ms <= 60000; ms++) {
+        struct http_plan plan = begin(&health, ms);
+
+        probes += plan.probe;
+        (void)http_health_record(&health, &plan,
+                                 ms % good_every == 0 ? HTTP_ENDING_GOOD : HTTP_ENDING_SERVER_ERROR,
+                                 at(ms));
+    }
+    return probes;
+}
+
+TEST(a_storm_of_server_errors_opens_few_connections)
+{
+    assert_int_equal(probes_in_storm(60000), 10);
+    assert_in_range(probes_in_storm(5), 1, 60);
+}
+
+TEST(connections_are_replaced_only_if_nothing_but_the_probe_succeeds)
+{
+    for (int others_succeed = 0; others_succeed <= 1; others_succeed++) {
+        struct http_health health = {0};
+        struct http_plan probe;
+
+        end_twice(&health, HTTP_ENDING_SERVER_ERROR);
+        probe = begin(&health, 0);
+        assert_false(begin(&health, 0).probe);
+        end_twice(&health, others_succeed ? HTTP_ENDING_GOOD : HTTP_ENDING_SERVER_ERROR);
+        assert_int_equal(http_health_record(&health, &probe, HTTP_ENDING_GOOD, at(0)),
+                         !others_succeed);
+    }
+}
