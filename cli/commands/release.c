@@ -67,7 +67,7 @@ static int release_exported(struct hold_file *file)
  * was no background process. */
 static int conclude(struct hold_file *file, bool overrun)
 {
-    static const char overrun_text[] = "the time of --max-hold was over";
+    char cause[HOLD_CAUSE_SIZE];
     char left[DURATION_TEXT_SIZE];
     char why[DURATION_TEXT_SIZE + 128];
     int64_t lease_ms = hold_file_lease_ms(file);
@@ -78,8 +78,11 @@ static int conclude(struct hold_file *file, bool overrun)
         return EXIT_DONE;
     }
     if (file->state == HOLD_LOST) {
-        return lost(file,
-                    overrun ? overrun_text : "work that was done after the loss was not protected");
+        if (hold_file_read_cause(file, cause)) {
+            say_event(MESSAGE_LOST, "%s: %s", file->location.shown, cause);
+        }
+        return lost(file, overrun ? HOLD_OVERRUN_TEXT
+                                  : "work that was done after the loss was not protected");
     }
     if (file->state == HOLD_IN_DOUBT && file->export[0] == '\0') {
         say_event(MESSAGE_IN_DOUBT, "%s may stay locked for the rest of its lease",
@@ -97,7 +100,7 @@ static int conclude(struct hold_file *file, bool overrun)
         return lost(file, why);
     }
     status = release_exported(file);
-    return file->state == HOLD_LOST && overrun ? lost(file, overrun_text) : status;
+    return file->state == HOLD_LOST && overrun ? lost(file, HOLD_OVERRUN_TEXT) : status;
 }
 
 static int release(struct hold_file *file)

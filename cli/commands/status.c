@@ -1,12 +1,14 @@
 /* status.c - ddblock status: shows whether the lock from "ddblock acquire" is still held. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "commands/commands.h"
 #include "hold_file/liveness.h"
 #include "hold_file/options.h"
 #include "options/help.h"
 #include "output/exit.h"
+#include "output/json.h"
 #include "report/lock_json.h"
 #include "report/report.h"
 #include "values/duration.h"
@@ -26,9 +28,9 @@ static const struct help help = {
     .options = status_option_table,
     .notes = "JSON: lock, key_type, sort and sort_key_type (if there is a sort key), state\n"
              "(held, lost, released, in doubt), token, remaining_ms, holder_pid (the process\n"
-             "that holds the lock, if it is alive) and stopped_pid (the same, if it is\n"
-             "stopped). Members without a value are left out. Without a hold file, nothing is\n"
-             "printed.\n"
+             "that holds the lock, if it is alive), stopped_pid (the same, if it is\n"
+             "stopped) and cause (why the lock was lost). Members without a value are left\n"
+             "out. Without a hold file, nothing is printed.\n"
              "\n" OPTIONS_SOURCES_HELP,
     .statuses =
         {
@@ -70,13 +72,32 @@ static int exit_for(enum hold_state state)
     return EXIT_LOST;
 }
 
-static void tell(const struct hold_file *file, enum hold_state state, int64_t remaining_ms)
+/* Returns why a lost lock was lost, or NULL if that is unknown. text has HOLD_CAUSE_SIZE bytes. */
+static const char *cause_text(char *text, const struct hold_file *file)
+{
+    if (hold_file_read_cause(file, text)) {
+        return text;
+    }
+    if (file->state == HOLD_HELD && file->export[0] == '\0' && !background_lives(file)) {
+        return "the process that held it has died";
+    }
+    if (hold_file_is_overrun(file)) {
+        return HOLD_OVERRUN_TEXT;
+    }
+    return file->state == HOLD_HELD ? "its lease has ended" : NULL;
+}
+
+static void tell(const struct hold_file *file, enum hold_state state, int64_t remaining_ms,
+                 const char *cause)
 {
     char left[DURATION_TEXT_SIZE];
 
     (void)printf("lock          %s\n", file->location.shown);
     (void)printf("state         %s%s\n", state_text(state),
                  state == HOLD_IN_DOUBT ? ": it may stay locked" : "");
+    if (cause != NULL) {
+        (void)printf("cause         %s\n", cause);
+    }
     if (file->token != 0) {
         (void)printf("token         %" PRIu64 "\n", file->token);
     }
@@ -96,7 +117,8 @@ static void tell(const struct hold_file *file, enum hold_state state, int64_t re
     }
 }
 
-static void tell_json(const struct hold_file *file, enum hold_state state, int64_t remaining_ms)
+static void tell_json(const struct hold_file *file, enum hold_state state, int64_t remaining_ms,
+                      const char *cause)
 {
     ddblock_id id = location_id(&file->location);
 
@@ -114,6 +136,12 @@ static void tell_json(const struct hold_file *file, enum hold_state state, int64
     if (background_is_stopped(file)) {
         (void)printf(",\"stopped_pid\":%d", (int)file->holder.pid);
     }
+    if (cause != NULL) {
+        char quoted[HOLD_CAUSE_SIZE * sizeof("\\uXXXX")];
+
+        (void)json_quote(quoted, sizeof(quoted), cause, strlen(cause));
+        (void)printf(",\"cause\":%s", quoted);
+    }
     (void)printf("}\n");
 }
 
@@ -126,6 +154,7 @@ int command_status(int argc, char **argv)
     if (arguments.help) {
         status = help_print(&help, false);
     } else if (status == EXIT_DONE) {
+        char cause[HOLD_CAUSE_SIZE];
         enum hold_state state;
         int64_t remaining_ms;
 
@@ -139,7 +168,8 @@ int command_status(int argc, char **argv)
         if (state != HOLD_HELD && remaining_ms != INT64_MAX) {
             remaining_ms = 0; /* the lease may continue, but nobody may work under it */
         }
-        (arguments.json ? tell_json : tell)(&file, state, remaining_ms);
+        (arguments.json ? tell_json : tell)(&file, state, remaining_ms,
+                                            state == HOLD_LOST ? cause_text(cause, &file) : NULL);
         status = exit_for(state);
     }
     hold_file_finish(&file);

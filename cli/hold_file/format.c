@@ -146,6 +146,11 @@ void hold_format_write(const struct hold_file *file, struct buffer *text)
     add_value(text, "lock", location->lock);
 }
 
+void hold_cause_write(struct buffer *text, const char *cause)
+{
+    add_value(text, HOLD_CAUSE_NAME, cause);
+}
+
 /* ------------------------------------------------------------------ reading */
 
 static int hex_value(char c)
@@ -182,6 +187,19 @@ static bool decode(char *text)
     }
     *target = '\0';
     return true;
+}
+
+const char *hold_cause_read(char *text)
+{
+    static const char start[] = "\n" HOLD_CAUSE_NAME " = ";
+    char *line = strstr(text, start);
+    char *end = line != NULL ? strchr(line + 1, '\n') : NULL;
+
+    if (end == NULL) {
+        return NULL;
+    }
+    *end = '\0';
+    return decode(line) ? line + strlen(start) : NULL;
 }
 
 static bool read_number(const struct hold_file *file, const char *name, int64_t high,

@@ -122,6 +122,7 @@ static int conclude(struct hold_file *file, bool overrun, ddblock_status status,
 {
     if (status == DDBLOCK_LOST) {
         say_event(MESSAGE_LOST, "%s was lost: %s", file->location.shown, error->message);
+        hold_file_add_cause(file, error->message);
     }
     if (status == DDBLOCK_LOST ||
         (overrun && (status == DDBLOCK_OK || file->client.kind == DDBLOCK_FAIL_OPEN))) {

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "hold_file/format.h"
 #include "hold_file/liveness.h"
 #include "output/exit.h"
@@ -176,6 +177,34 @@ void hold_file_set(struct hold_file *file, enum hold_state state, struct instant
          * passes. */
         (void)!pwrite(file->fd, line, strlen(line), file->state_at);
     }
+}
+
+void hold_file_add_cause(const struct hold_file *file, const char *cause)
+{
+    off_t size = lseek(file->fd, 0, SEEK_END);
+    struct buffer line;
+
+    buffer_init(&line, HOLD_CAUSE_LINE_SIZE);
+    hold_cause_write(&line, cause);
+    if (size > 0 && buffer_ok(&line)) {
+        /* If this fails, the loss is reported without its cause. */
+        (void)!pwrite(file->fd, line.data, line.size, size);
+    }
+    buffer_finish(&line);
+}
+
+bool hold_file_read_cause(const struct hold_file *file, char *ret_cause)
+{
+    char tail[HOLD_CAUSE_LINE_SIZE + 1] = "";
+    off_t start = lseek(file->fd, 0, SEEK_END) - HOLD_CAUSE_LINE_SIZE;
+    ssize_t got = pread(file->fd, tail, HOLD_CAUSE_LINE_SIZE, start > 0 ? start : 0);
+    const char *cause = got > 0 ? hold_cause_read(tail) : NULL;
+
+    if (cause != NULL) {
+        text_copy(ret_cause, HOLD_CAUSE_SIZE, bytes_from_string(cause));
+    }
+    explicit_bzero(tail, sizeof(tail)); /* it may include the export */
+    return cause != NULL;
 }
 
 bool hold_file_is_there(const struct hold_file *file)

@@ -24,6 +24,11 @@ enum hold_state {
     HOLD_IN_DOUBT, /* the release got no reply, so the lock may still be held */
 };
 
+/* The cause of a loss is the message of an error. */
+enum { HOLD_CAUSE_SIZE = sizeof(((ddblock_error *)NULL)->message) };
+
+#define HOLD_OVERRUN_TEXT "the time of --max-hold was over"
+
 struct hold_file {
     char path[PATH_MAX]; /* absolute */
     int fd;              /* -1: not open */
@@ -74,6 +79,14 @@ bool hold_file_refresh(struct hold_file *file);
 
 /* Writes the state and the deadline. */
 void hold_file_set(struct hold_file *file, enum hold_state state, struct instant deadline);
+
+/* Appends why the lock was lost. Call it before setting HOLD_LOST, so that whoever sees that state
+ * also finds the cause. */
+void hold_file_add_cause(const struct hold_file *file, const char *cause);
+
+/* Reads why the lock was lost, into HOLD_CAUSE_SIZE bytes. Returns false if the file does not say:
+ * its holder may have died, found the disk full, or been older than version 0.5.0. */
+bool hold_file_read_cause(const struct hold_file *file, char *ret_cause);
 
 /* Returns false if the open file was removed, or another file now has its path. */
 bool hold_file_is_there(const struct hold_file *file);
