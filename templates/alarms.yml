@@ -5,15 +5,23 @@
 # The metrics are those of programs (ddblock_metrics_prometheus), of "ddblock run --metrics-file" and of
 # "ddblock jobs --prometheus". Change the times in DdblockJobOverdue and DdblockJobHangs to those of your jobs.
 #
-# The rules take files with the same labels run and lock for one job on several machines. If each machine has a lock
-# file of its own, add instance to every "by" and "on" that has lock.
+# The rules take files with the same labels table, run and lock for one job on several machines. ddblock does not set
+# the label table. Add it if you have several tables or lock files, as docs/monitoring.md shows.
 groups:
   - name: ddblock
     rules:
       # A service holds its lock all the time, so it neither hangs nor is overdue. The option --service marks one.
       # If a service cannot have that option, replace NAME1 with the name of its metrics file, without .prom.
       - record: ddblock:services
-        expr: group by (run, lock) (ddblock_run_service == 1 or ddblock_locks_held{run=~"NAME1|NAME2"})
+        expr: group by (table, run, lock) (ddblock_run_service == 1 or ddblock_locks_held{run=~"NAME1|NAME2"})
+
+      # Only the machine that ran a job knows of its success, so this remembers it while that machine is down.
+      - record: ddblock:success_timestamp_seconds:max7d
+        expr: max by (table, run, lock) (max_over_time(ddblock_run_success_timestamp_seconds[7d]))
+
+      # For DdblockJobsExportStale: when each machine last exported each job.
+      - record: ddblock:export_timestamp_seconds:last7d
+        expr: last_over_time(ddblock_job_update_timestamp_seconds[7d])
 
       # For DdblockTokensFell: each file's highest token, and the highest token on all machines. The second series ends
       # when the file's token falls, so its last value is the one that a repair must exceed.
@@ -22,7 +30,7 @@ groups:
       - record: ddblock:fencing_token:before_fall
         expr: >-
           0 * (ddblock_run_fencing_token == ddblock:fencing_token:max7d)
-          + on (run, lock) group_left max by (run, lock) (ddblock:fencing_token:max7d)
+          + on (table, run, lock) group_left max by (table, run, lock) (ddblock:fencing_token:max7d)
 
       # What the users of a lock feel: act now.
       - alert: DdblockLockLost
@@ -41,13 +49,15 @@ groups:
           summary: The job {{ $labels.lock }} is overdue.
 
       # One machine of several is enough. A job that has never succeeded counts from its first run. Locks with a known
-      # period are left to DdblockJobMissedPeriod, which allows for weekends and pauses.
+      # period are left to DdblockJobMissedPeriod, which allows for weekends and pauses; their export may be away for
+      # an hour. Deleting the job's files ends the alarm.
       - alert: DdblockJobOverdue
         expr: >-
-          time() - (max by (run, lock) (ddblock_run_success_timestamp_seconds)
-          or min by (run, lock) (ddblock_run_first_timestamp_seconds)) > 26 * 3600
-          unless on (run, lock) ddblock:services
-          unless on (lock) ddblock_job_period_seconds
+          time() - (ddblock:success_timestamp_seconds:max7d
+          or min by (table, run, lock) (ddblock_run_first_timestamp_seconds)) > 26 * 3600
+          and on (table, run, lock) (ddblock_run_success_timestamp_seconds or ddblock_run_first_timestamp_seconds)
+          unless on (table, run, lock) ddblock:services
+          unless on (table, lock) last_over_time(ddblock_job_period_seconds[1h])
         labels: {severity: page}
         annotations:
           summary: The job {{ $labels.run }} has not succeeded for {{ $value | humanizeDuration }}.
@@ -55,7 +65,7 @@ groups:
       # A leader that was killed leaves a file in which the lock is still held, so only recent files count.
       - alert: DdblockServiceDown
         expr: >-
-          ddblock:services unless on (run, lock)
+          ddblock:services unless on (table, run, lock)
           (ddblock_locks_held > 0 and time() - ddblock_run_update_timestamp_seconds <= 120)
         for: 10m
         labels: {severity: page}
@@ -73,17 +83,22 @@ groups:
         expr: >-
           ddblock_run_fencing_token < ddblock:fencing_token:max7d
           unless last_over_time(ddblock:fencing_token:before_fall[7d])
-          < on (run, lock) group_left max by (run, lock) (ddblock:fencing_token:max7d)
+          < on (table, run, lock) group_left max by (table, run, lock) (ddblock:fencing_token:max7d)
         labels: {severity: page}
         annotations:
           summary: The fencing tokens of {{ $labels.lock }} have fallen to {{ $value }}.
 
-      # The monitoring itself has failed, so the alarms above cannot fire. The second line covers an export that is gone.
+      # The monitoring itself has failed, so the alarms above cannot fire.
+      # The part after "or" covers an export that is gone: it takes the jobs that were in that export's last file, and
+      # that no other machine has exported since. "for" gives cron the time to run again after a reboot.
       - alert: DdblockJobsExportStale
         expr: >-
           time() - (min without (lock, sort, id) (ddblock_job_update_timestamp_seconds)
-          or max(max_over_time(ddblock_job_update_timestamp_seconds[7d])) unless on () ddblock_job_update_timestamp_seconds)
+          or max without (lock, sort, id) (ddblock:export_timestamp_seconds:last7d
+          == ignoring (lock, sort, id) group_left max without (lock, sort, id) (ddblock:export_timestamp_seconds:last7d)
+          == on (table, lock, sort, id) group_left max by (table, lock, sort, id) (ddblock:export_timestamp_seconds:last7d)))
           > 15 * 60
+        for: 5m
         labels: {severity: page}
         annotations:
           summary: The state of the scheduled jobs has not been exported for {{ $value | humanizeDuration }}.
@@ -91,9 +106,9 @@ groups:
       # No machine reports the job or program any more, and one that used to cannot be scraped or has an unreadable file.
       - alert: DdblockMetricsMissing
         expr: >-
-          group by (job, run, lock) (last_over_time(ddblock_locks_held[7d])
+          group by (job, table, run, lock) (last_over_time(ddblock_locks_held[7d])
           and on (job, instance) (up == 0 or node_textfile_scrape_error == 1))
-          unless on (job, run, lock) ddblock_locks_held
+          unless on (job, table, run, lock) ddblock_locks_held
         for: 15m
         labels: {severity: page}
         annotations:
@@ -117,9 +132,9 @@ groups:
       - alert: DdblockJobFailed
         expr: >-
           ddblock_run_exit_status != 0 unless ddblock_locks_held + ddblock_locks_waiting > 0
-          unless (ddblock_run_exit_status == 143 and on (run, lock) ddblock:services)
+          unless (ddblock_run_exit_status == 143 and on (table, run, lock) ddblock:services)
           unless ddblock_run_failure_timestamp_seconds
-          < on (run, lock) group_left max by (run, lock) (ddblock_run_success_timestamp_seconds)
+          < on (table, run, lock) group_left ddblock:success_timestamp_seconds:max7d
         labels: {severity: ticket}
         annotations:
           summary: The last run of {{ $labels.run }} ended with exit status {{ $value }}.
@@ -128,7 +143,7 @@ groups:
         expr: >-
           ((ddblock_run_hold_seconds > 6 * 3600 and ddblock_locks_held > 0)
           or (ddblock_run_wait_seconds > 6 * 3600 and ddblock_locks_waiting > 0))
-          unless on (run, lock) ddblock:services
+          unless on (table, run, lock) ddblock:services
         labels: {severity: ticket}
         annotations:
           summary: The job {{ $labels.run }} has been running or waiting for {{ $value | humanizeDuration }}.

@@ -35,6 +35,7 @@ class Story
 {
     minute = 0;
     down = new Set(); /* the machines that cannot be scraped */
+    tables = new Map(); /* the label "table" that Prometheus gives a machine, if any */
     refusal;          /* a function that may return the table's reply to a request, in place of the emulator */
     env;
     #directory;
@@ -108,7 +109,8 @@ class Story
 
     #add(name, labels, machine, valueAt, minutes)
     {
-        const key = `${name}{job="node",instance="${machine}",${labels}}`;
+        const table = this.tables.has(machine) ? `table="${this.tables.get(machine)}",` : "";
+        const key = `${name}{job="node",instance="${machine}",${table}${labels}}`;
         const values = this.#series.get(key) ?? [];
 
         for (let minute = this.minute; minute < this.minute + minutes; minute += STEP)

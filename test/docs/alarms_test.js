@@ -4,8 +4,10 @@
 
 const assert = require("assert");
 const fs = require("fs");
+const http = require("http");
 const path = require("path");
 const { describe, it } = require("node:test");
+const { setTimeout: sleep } = require("timers/promises");
 
 const { DDBLOCK, errorReply, start } = require("../support/tap");
 const { PROMTOOL, ROOT, RULES, Story } = require("./alarm_story");
@@ -15,16 +17,18 @@ const HOUR = 60;
 const HELD = "ddblock_locks_held";
 const WAITING = "ddblock_locks_waiting";
 const FOREVER = "exec sleep 600";
+const PAGE = fs.readFileSync(path.join(ROOT, "docs/monitoring.md"), "utf8");
+const PROMETHEUS = path.join(path.dirname(PROMTOOL ?? ""), "prometheus");
 const STORIES = new Map();
 
 const story = (name, play) => STORIES.set(name, play);
 
-/* Runs the manual's crontab line on the machine "monitor", and returns its exit status. */
-async function exportJobs(s)
+/* Runs the manual's crontab line for that table on a machine, and returns its exit status. */
+async function exportJobs(s, machine = "monitor", table = "locks")
 {
-    const page = fs.readFileSync(path.join(ROOT, "docs/monitoring.md"), "utf8");
-    const command = /^\*\/5 \* \* \* \* (.*)$/m.exec(page)[1].replace("/usr/local/bin/ddblock", DDBLOCK)
-        .replace("/var/lib/prometheus/node-exporter", s.file("monitor")).replace("--table locks", "");
+    const line = PAGE.split("\n").find(text => text.includes(`jobs --table ${table}`));
+    const command = line.replace("*/5 * * * * ", "").replace("/usr/local/bin/ddblock", DDBLOCK)
+        .replace("/var/lib/prometheus/node-exporter", s.file(machine)).replace(`--table ${table}`, "");
 
     return (await start("sh", ["-c", command], { env: s.env }).ended).status;
 }
@@ -53,6 +57,28 @@ async function stop(child, signal = "SIGTERM")
 {
     child.kill(signal);
     await child.ended;
+}
+
+/* Runs Prometheus with the file "config" of the directory, until the query has a result. */
+async function askPrometheus(directory, query, signal)
+{
+    const server = start(PROMETHEUS,
+        [`--config.file=${directory}/config`, `--storage.tsdb.path=${directory}/data`, "--web.listen-address=127.0.0.1:0"], { signal });
+    let log = "";
+    let series = [];
+
+    server.stderr.on("data", data => log += data);
+    while (series.length === 0)
+    {
+        await sleep(200, undefined, { signal });
+        assert.strictEqual(server.exitCode, null, log);
+        const address = /"Listening on".* address=(\S+)/.exec(log)?.[1];
+        const reply = address && await fetch(`http://${address}/api/v1/query?${new URLSearchParams({ query })}`);
+
+        series = reply?.ok ? (await reply.json()).data.result : [];
+    }
+    await stop(server);
+    return series;
 }
 
 story("a service and its standby are silent through a deployment, until both are gone", async s =>
@@ -168,13 +194,92 @@ story("the export of the jobs fails, disappears, and comes back", async s =>
     await passExporting(s, 10, []);
     s.refusal = () => errorReply("AccessDeniedException");
     assert.strictEqual(await exportJobs(s), 69);
-    s.pass(10, ["JobsExportStale"]);
+    s.pass(14, ["JobsExportStale"]);
     s.refusal = undefined;
     await passExporting(s, 10, []);
 
     fs.rmSync(s.file("monitor", "ddblock-jobs.prom"));
-    s.pass(10, ["JobsExportStale"]);
+    s.pass(14, ["JobsExportStale"]);
     await passExporting(s, 10, []);
+});
+
+story("each machine reboots: the last winner, the one that failed before it, and the exporter", async s =>
+{
+    await s.run("a", "invoices", ["--schedule", "@yearly"]);
+    await s.run("b", "report");
+    await passExporting(s, 24 * HOUR);
+    await s.run("b", "report", [], "exit 3", 3);
+    await passExporting(s, 2, ["JobFailed"]);
+    await s.run("a", "report");
+    await passExporting(s, 3 * HOUR);
+    for (const machine of ["a", "b", "monitor"])
+    {
+        await passExporting(s, 4);
+        s.down.add(machine);
+        s.pass(10, []);
+        s.down.clear();
+        s.pass(4); /* until cron's next turn */
+    }
+    s.onlyEver(["JobFailed"]);
+});
+
+story("one of two exporters disappears, and its export is moved", async s =>
+{
+    for (const name of ["report", "removed-before", "removed-after"])
+    {
+        await s.tool(["run", "--schedule", "@yearly", name, "--", "true"]);
+    }
+    const first = s.env.DDBLOCK_TABLE;
+    await exportJobs(s, "old");
+    s.pass(2);
+    await s.tool(["reset", "--yes", "removed-before"]);
+    await exportJobs(s, "old");
+    await s.newTable();
+    await s.tool(["run", "--schedule", "@yearly", "backup", "--", "true"]);
+    await passExporting(s, 2, []);
+    s.down.add("old");
+    await passExporting(s, 30, ["JobsExportStale"]);
+
+    await exportJobs(s);
+    s.env.DDBLOCK_TABLE = first;
+    await exportJobs(s, "new");
+    s.pass(2, []);
+    await s.tool(["reset", "--yes", "removed-after"]);
+    await exportJobs(s, "new");
+    s.pass(12, []);
+});
+
+story("one of two exports on a machine disappears", async s =>
+{
+    await s.tool(["run", "--schedule", "@yearly", "report", "--", "true"]);
+    await exportJobs(s, "monitor", "staging");
+    await passExporting(s, 10, []);
+    fs.rmSync(s.file("monitor", "ddblock-jobs-staging.prom"));
+    await passExporting(s, 20, ["JobsExportStale"]);
+});
+
+story("a healthy table hides no fault of another table with the same names", async s =>
+{
+    const hold = (machine, name, ...options) => s.start(machine, name, ["--lease", "1m", ...options], FOREVER).shows(HELD);
+
+    s.tables.set("a", "production").set("b", "staging").set("monitor", "staging");
+    await s.run("a", "report");
+    await s.run("a", "report");
+    s.pass(2);
+    await s.newTable();
+    await s.run("a", "report", [], "exit 3", 3);
+    await s.run("a", "web", ["--service"]);
+    await hold("a", "import");
+    s.pass(26 * HOUR);
+
+    await s.newTable();
+    await s.tool(["raise", "--above", "100", "report"]);
+    await s.run("b", "report", ["--schedule", "@yearly"]);
+    await hold("b", "web", "--service");
+    await hold("b", "import", "--service");
+    await passExporting(s, 10, ["JobFailed", "JobHangs", "JobOverdue", "ServiceDown", "TokensFell"]);
+    s.down.add("a");
+    await passExporting(s, 20, ["MetricsMissing"]);
 });
 
 story("the metrics of a job cannot be read on one machine, and then on any", async s =>
@@ -316,6 +421,28 @@ describe("the alarms", { concurrency: true, skip }, () =>
         await play(s);
         await s.judge();
     }));
+
+    /* Prometheus is real. A server that joins the files stands in for node_exporter. */
+    it("get the label table from the manual's configuration", { timeout: 240000, skip: !fs.existsSync(PROMETHEUS) && "no Prometheus" }, async t =>
+    {
+        const s = await Story.begin(t, ENDPOINT);
+
+        await exportJobs(s, "a", "staging"); /* without jobs, its series has no other label */
+        await s.run("a", "report");
+        await s.run("a", "staging-report");
+        const text = fs.readdirSync(s.file("a")).filter(name => name.endsWith(".prom"))
+            .map(name => fs.readFileSync(s.file("a", name), "utf8")).join("");
+        const exporter = http.createServer((request, reply) => reply.setHeader("Content-Type", "text/plain").end(text));
+
+        await new Promise(resolve => exporter.listen(0, "127.0.0.1", resolve));
+        t.after(() => exporter.close());
+        fs.writeFileSync(s.file("a", "config"), "global: {scrape_interval: 1s}\n" +
+            /```yaml\n(.*?)```/s.exec(PAGE)[1].replace(/targets: .*/, `targets: ["127.0.0.1:${exporter.address().port}"]`));
+        const series = await askPrometheus(s.file("a"), "ddblock_locks_held or ddblock_job_update_timestamp_seconds", t.signal);
+
+        assert.deepStrictEqual(Object.fromEntries(series.map(({ metric }) => [metric.run ?? "export", metric.table])),
+            { "export": "staging", "report": "production", "staging-report": "staging" });
+    });
 
     it("each have a story", () =>
     {
