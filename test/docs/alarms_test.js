@@ -411,8 +411,9 @@ story("the table is throttled for a while", async s =>
 const skip = (PROMTOOL === undefined && "promtool is not installed") ||
     (ENDPOINT === undefined && "DDBLOCK_TEST_DYNAMODB_ENDPOINT is not set");
 
-/* The stories run side by side, because they mostly wait: a standby's file shows it only after 15 seconds. */
-describe("the alarms", { concurrency: true, skip }, () =>
+/* The stories run side by side, because they mostly wait: a standby's file shows it only after 15 seconds. All
+ * at once, their promtools would starve the holders of the other stories. */
+describe("the alarms", { concurrency: 4, skip }, () =>
 {
     STORIES.forEach((play, name) => it(name, async t =>
     {
