@@ -207,7 +207,9 @@ export interface AcquireLocksOptions {
      * acquired is released first, which takes about ten seconds if the table does not answer. */
     readonly signal?: AbortSignal;
     /** How long to wait for a holder or an unreachable table; it replaces retryCount. Infinity never gives up. 0 does
-     * not wait for a live holder, but does wait for one that looks dead, unless takeOverWaitMs is 0 too. */
+     * not wait for a live holder, but does wait for one that looks dead, unless takeOverWaitMs is 0 too. If the table
+     * stops answering, the call can end up to 20 s late, because it first releases what it may have acquired; see
+     * docs/deadlines.md. */
     readonly waitMs?: number;
     /** How much longer to wait if the holder looks dead. A takeover needs as long as that holder's lease. The default
      * is 60000 with waitMs or for a job, and otherwise 0. A job adds its own lease to that default once the holder has

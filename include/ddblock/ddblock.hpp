@@ -596,7 +596,8 @@ struct acquire_options : ddblock_acquire_options {
         ddblock_acquire_options_init(this);
     }
 
-    /* Waits at most this long for the lock, or without a limit for ddblock::forever. */
+    /* Waits this long for the lock, or without a limit for ddblock::forever. If the store stops
+     * answering, the call can end up to 20 s late; see docs/deadlines.md. */
     acquire_options &within(milliseconds wait)
     {
         wait_ms = wait.count();
@@ -1259,7 +1260,7 @@ class client
         return acquire(which, acquire_options(), code);
     }
 
-    /* Waits at most this long for the lock, or without a limit for ddblock::forever. */
+    /* Waits this long for the lock, and longer in an outage; see acquire_options::within. */
     [[nodiscard]] lock acquire_within(const id &which, milliseconds wait)
     {
         return acquire(which, acquire_options().within(wait));

@@ -139,7 +139,7 @@ class _Acquirable(Generic[A]):
 
     def try_acquire(self) -> A | None:
         """Like acquire() with a timeout of 0, but returns None if the lock is busy or the run is
-        done.
+        done. As with any timeout, it can take up to 20 seconds if the table stops answering.
         """
         try:
             return self._acquire({**self._fields, "wait_ms": 0})

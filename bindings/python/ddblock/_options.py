@@ -165,6 +165,8 @@ class AcquireOptions(TypedDict, total=False):
 
     timeout: Annotated[_Duration, _Field("wait_ms", milliseconds)]
     """How long to wait while somebody else holds the lock; 0 means to try once. Default: forever.
+    If the table stops answering, the call can end up to 20 seconds late, because it first releases
+    what it may have acquired. For a hard deadline, use `asyncio.timeout`.
     """
     take_over_wait: Annotated[_Duration, _Field("take_over_wait_ms", milliseconds)]
     """How long to keep waiting after the timeout if the holder looks dead, in order to take over

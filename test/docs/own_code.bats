@@ -1,0 +1,229 @@
+#!/usr/bin/env bats
+# own_code.bats - the recipes of testing.md and deadlines.md, in each language.
+
+bats_require_minimum_version 1.5.0
+
+load helpers
+
+setup() {
+    [ -e "$DDBLOCK_RELEASE" ] || skip 'there is no release build'
+    without_configuration
+    install_tool
+    use_dynamodb
+    ddblock table create locks
+    BUILD=${DDBLOCK_RELEASE%/cli/ddblock}
+    PYTHON=$ROOT/build/venv/test/bin/python
+    export PYTHONPATH=$BUILD/bindings/python
+    mkdir node_modules
+    ln -s "$BUILD/bindings/node" node_modules/ddblock
+    pids=()
+}
+
+teardown() {
+    kill "${pids[@]}" 2>/dev/null || true
+}
+
+# compile COMPILER FILE: makes ./program.
+compile() {
+    "$@" -Wall -Wextra -Werror -I"$ROOT/include" "$BUILD/src/libddblock.a" -lsqlite3 -pthread -o program
+}
+
+@test "testing.md: Python's test leaves the table alone, and fails if the work does not stop" {
+    local name
+    for name in app conftest test_app; do
+        block docs/testing.md "^# $name.py" python >"$name.py"
+    done
+    "$PYTHON" -m pytest -q
+    [[ $(ddblock show --table locks report-sales) == *'no item'* ]]
+    sed -i '/check()/d' app.py
+    run -1 "$PYTHON" -m pytest -q
+}
+
+@test "testing.md: Node.js" {
+    block docs/testing.md memoryStore js >test.mjs
+    node test.mjs
+    sed -i '/throwIfAborted/d' test.mjs
+    run -1 node test.mjs
+}
+
+@test "testing.md: C" {
+    cat >test.c <<C
+#include <ddblock/ddblock.h>
+#include <unistd.h>
+$(block docs/testing.md lose c)
+int main(void)
+{
+    ddblock_store *store;
+    ddblock_client *client;
+    ddblock_lock *lock;
+    ddblock_id id = ddblock_id_string("report");
+
+    if (ddblock_store_open_memory(&store, NULL) || ddblock_client_open(store, NULL, &client, NULL) ||
+        ddblock_acquire(client, &id, NULL, &lock, NULL)) {
+        return 2;
+    }
+    lose(store, &id, lock);
+    return ddblock_lock_remaining_ms(lock) != 0 || ddblock_release(lock, NULL) != DDBLOCK_LOST;
+}
+C
+    compile cc test.c
+    timeout 60 ./program
+}
+
+@test "testing.md: C++" {
+    cat >test.cpp <<CPP
+#include <ddblock/ddblock.hpp>
+#include <thread>
+$(block docs/testing.md lose cpp)
+int main()
+{
+    auto store = ddblock::store::memory();
+    auto lock = ddblock::client(store).acquire("report");
+
+    lose(store, "report", lock);
+    try {
+        lock.release();
+    } catch (const ddblock::error &error) {
+        return error.code() != DDBLOCK_LOST;
+    }
+    return 1;
+}
+CPP
+    compile c++ test.cpp
+    timeout 60 ./program
+}
+
+@test "testing.md: a script" {
+    block docs/testing.md break sh >test.sh
+    TMPDIR=$PWD DDBLOCK_TABLE=locks run -0 sh test.sh
+    [[ $output == *'was lost'* ]]
+}
+
+is_given_back() {
+    [[ $(ddblock show --table locks stuck) == *'free (released)'* ]]
+}
+
+# keeps_deadline COMMAND…: the program acquires "free" and prints its token. Then it tries "stuck", whose writes are
+# applied but never answered, prints "late" and the whole seconds that this took, and lives on. The usual figure is 1;
+# a call that gives the lock back first takes ten or more.
+keeps_deadline() {
+    local port
+    coproc node "$ROOT/test/support/fault-proxy.js" "$AWS_ENDPOINT_URL_DYNAMODB" 3>&-
+    pids+=($!)
+    read -r port <&"${COPROC[0]}"
+    echo 'on * 1+ swallow-reply match stuck' >&"${COPROC[1]}"
+    read -r <&"${COPROC[0]}"
+    AWS_ENDPOINT_URL_DYNAMODB=http://127.0.0.1:$port "$@" >log 3>&- &
+    pids+=($!)
+    in_time grep '^late' log
+    [[ $(<log) == 'token '[1-9]*$'\nlate '[0-5] ]]
+    in_time is_given_back
+}
+
+# On a busy machine even a free lock can miss the deadline, so each program tries "free" until it has it.
+
+@test "deadlines.md: Python, whose work may outlast the deadline" {
+    cat >program.py <<PYTHON
+import asyncio, contextlib, time, ddblock
+$(block docs/deadlines.md handle python)
+async def ship(order, token):
+    await asyncio.sleep(1.5)
+    print("token", token)
+async def main():
+    locks = ddblock.dynamodb("locks")
+    while True:
+        with contextlib.suppress(TimeoutError):
+            await handle(locks, "free")
+            break
+    start = time.monotonic()
+    try:
+        await handle(locks, "stuck")
+    except TimeoutError:
+        print("late", int(time.monotonic() - start))
+    await asyncio.sleep(600)
+asyncio.run(main())
+PYTHON
+    keeps_deadline "$PYTHON" -u program.py
+}
+
+@test "deadlines.md: Node.js" {
+    cat >program.mjs <<JS
+import { FailOpen } from "ddblock";
+$(block docs/deadlines.md race js)
+const client = new FailOpen({ dynamodb: {}, lockTable: "locks", partitionKey: "id", leaseDurationMs: 10000, heartbeatPeriodMs: 3000 });
+let lock;
+while (!lock) {
+    lock = await acquireOnTime(client, "free").catch(console.error);
+}
+console.log("token", lock.fencingToken);
+const start = Date.now();
+await acquireOnTime(client, "stuck").catch(error =>
+    console.log("late", error.name === "TimeoutError" ? Math.floor((Date.now() - start) / 1000) : error));
+JS
+    keeps_deadline node program.mjs
+}
+
+@test "deadlines.md: C" {
+    cat >program.c <<C
+#include <ddblock/ddblock.h>
+#include <stdio.h>
+#include <time.h>
+#include <unistd.h>
+$(block docs/deadlines.md acquire_on_time c)
+int main(void)
+{
+    ddblock_dynamodb_options options;
+    ddblock_store *store;
+    ddblock_client *client;
+    ddblock_lock *lock;
+    ddblock_id id = ddblock_id_string("free");
+
+    ddblock_dynamodb_options_init(&options);
+    options.lock_table = "locks";
+    if (ddblock_store_open_dynamodb(&options, &store, NULL) || ddblock_client_open(store, NULL, &client, NULL)) {
+        return 2;
+    }
+    while (acquire_on_time(client, &id, &lock, NULL) == DDBLOCK_PENDING) {
+    }
+    dprintf(1, "token %d\n", (int)ddblock_lock_fencing_token(lock));
+    time_t start = time(NULL);
+    id = ddblock_id_string("stuck");
+    if (acquire_on_time(client, &id, &lock, NULL) == DDBLOCK_PENDING) {
+        dprintf(1, "late %d\n", (int)(time(NULL) - start));
+    }
+    sleep(600);
+}
+C
+    compile cc program.c
+    keeps_deadline ./program
+}
+
+@test "deadlines.md: C++" {
+    cat >program.cpp <<CPP
+#include <ddblock/ddblock.hpp>
+#include <iostream>
+#include <unistd.h>
+$(block docs/deadlines.md acquire_on_time cpp)
+int main()
+{
+    auto store = ddblock::store::dynamodb("locks");
+    ddblock::client client(store);
+
+    for (std::string name = "free";;) {
+        time_t start = time(nullptr);
+        try {
+            auto lock = acquire_on_time(client, name);
+            std::cout << "token " << lock.token() << std::endl;
+            name = "stuck";
+        } catch (const ddblock::error &error) {
+            if (name == "stuck" && error.code() == DDBLOCK_PENDING) {
+                std::cout << "late " << time(nullptr) - start << std::endl;
+                sleep(600);
+            }
+        }
+    }
+}
+CPP
+    compile c++ program.cpp
+    keeps_deadline ./program
+}
