@@ -172,6 +172,8 @@ in_texts() {
     # shellcheck disable=SC2016
     in_texts '
         function plain(path) { while (sub(/[^\/.][^\/]*\/\.\.\//, "", path)); return path }
+        /^```/ { in_code = !in_code }
+        in_code && /\[&?\]\(/ { next } # a lambda in C++
         /^#+ / {
             anchor = tolower($0); sub(/^#+ /, "", anchor); gsub(/ /, "-", anchor); gsub(/[^a-z0-9_-]/, "", anchor)
             anchors[FILENAME "#" anchor]
