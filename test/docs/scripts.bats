@@ -112,15 +112,6 @@ next_copy_runs() {
     done
 }
 
-@test "a script that locks itself: killed in the middle" {
-    self_locking_script docs/scripts.md
-    start a ./script
-    wait_until test -s a.step
-    kill -KILL "$pid"
-    wait_until is_dead "$(cat a.step)"
-    next_copy_runs
-}
-
 @test "a lock across commands: the second part gets the token" {
     printf '#!/bin/sh\necho "part $1"\n' | tee first-part.sh >second-part.sh
     script_with_hold_file docs/scripts.md

@@ -57,9 +57,11 @@ const EVENTS = {
         return resumption(day, holder);
     },
 
-    /* Only the holder's requests vanish, so the waiter takes over as early as it can. */
+    /* Only the holder's requests vanish. The waiter has seen its last heartbeat arrive, and takes over as early as it can. */
     async "outage-of-holder"(day, holder)
     {
+        holder.wasAnswered = false;
+        await day.until("the holder sends a heartbeat", () => holder.wasAnswered);
         holder.fault = "stall";
         const next = await resumption(day, holder);
 
