@@ -14,43 +14,97 @@ fi
 # Four tests a core, as most of them wait for time to pass.
 AT_ONCE=$((4 * $(nproc)))
 
+# Output that proves a fault, however busy the machine is. CONTRIBUTING.md says how tests report a broken promise.
+BROKEN_PROMISE='BROKEN PROMISE|^[^ ]+: two holders'
+SANITIZER_REPORT='(ERROR|SUMMARY): [A-Za-z]+Sanitizer:|WARNING: ThreadSanitizer:|:[0-9]+: runtime error: '
+
+# For the tests that draw a new seed for each run, so that a repetition gets the same one.
+export DDBLOCK_TEST_SEED=${DDBLOCK_TEST_SEED:-$((RANDOM * 32768 + RANDOM))}
+
 ctest_beside_emulators() {
-    node test/support/engines.js "$LOGS" "${fixed_layout[@]}" ctest --no-tests=error "$@"
+    node test/support/engines.js "$DDBLOCK_TEST_LOGS" "${fixed_layout[@]}" ctest --no-tests=error "$@"
 }
 
-# logged_ctest LOG ARGUMENT…: prints a line for each test as it ends, and writes everything to the log.
+# with_sanitizer_logs DIR COMMAND…: the sanitizers write to DIR/sanitizer.PID, since a test may discard standard error
+# or expect a failure. The options are described in gcc's libsanitizer/sanitizer_common/sanitizer_flags.inc.
+with_sanitizer_logs() (
+    options=$(realpath "$LOGS")/sanitizer.options # test/sanitizer_options.c reads it too
+    reports=$(mktemp -d)
+    trap 'rm -rf "$options" "$reports"' EXIT
+    chmod 1777 "$reports" # some tests act as other users
+    # Beside AddressSanitizer, gcc's UndefinedBehaviorSanitizer writes only its summary to the file.
+    echo "log_path='$reports/sanitizer' print_summary=1 print_cmdline=1" >"$options"
+    # Many tests replace ASAN_OPTIONS, but AddressSanitizer also reads LSAN_OPTIONS.
+    for name in LSAN_OPTIONS UBSAN_OPTIONS TSAN_OPTIONS; do
+        export "$name=${!name-}:include_if_exists='$options'"
+    done
+    status=0
+    "${@:2}" || status=$?
+    cp -R "$reports/." "$1"
+    exit "$status"
+)
+
+# logged_ctest DIR ARGUMENT…: prints a line for each test as it ends. All logs go to the directory: ctest.log has
+# what ctest printed, and output.log what every test printed, with the test's name before each line.
 logged_ctest() {
-    local log=$1
+    local dir=$1 status build
     shift
-    ctest_beside_emulators "$@" 2>&1 </dev/null | tee "$log" | grep --line-buffered -E '^ *([0-9]+/[0-9]+)? +Test +#'
-    return "${PIPESTATUS[0]}"
+    mkdir -p "$dir"
+    DDBLOCK_TEST_LOGS=$(realpath "$dir") with_sanitizer_logs "$dir" ctest_beside_emulators "$@" 2>&1 </dev/null |
+        tee "$dir/ctest.log" | grep -a --line-buffered -E '^ *([0-9]+/[0-9]+)? +Test +#'
+    status=${PIPESTATUS[0]}
+    build=$(sed -n '/^Test project /{s///p;q}' "$dir/ctest.log")
+    awk '/^[0-9]+\/[0-9]+ Test: / { name = $3 } !/^Command: / { print name ": " $0 }' \
+        "$build/Testing/Temporary/LastTest.log" >"$dir/output.log" || status=1
+    [ "$status" -eq 0 ] || grep -avE '^ *[0-9]+/[0-9]+ Test .* Passed |^ +Start +[0-9]+: ' "$dir/ctest.log" >&2
+    die_of_proven_faults "$dir"
+    return "$status"
 }
 
-# ctest's output for the tests that failed.
-show_failures() {
-    grep -vE '^ *[0-9]+/[0-9]+ Test .* Passed |^ +Start +[0-9]+: ' "$1" >&2 || true
+# die_of_proven_faults DIR: also if the test that met the fault has passed.
+die_of_proven_faults() {
+    local proof
+    proof=$(
+        grep -lsZE "$SANITIZER_REPORT" "$1"/sanitizer.* | xargs -0r head -v -n 60
+        grep -aE "$BROKEN_PROMISE|$SANITIZER_REPORT" "$1/output.log"
+    )
+    [ -n "$proof" ] || return 0
+    printf '%s\n' "$proof" >&2
+    die "a broken promise or a sanitizer's report is never repeated; the logs are in $1"
 }
 
-# run_tests PRESET WHAT ARGUMENT…: runs what ctest selects, and prints its summary. Tests that fail run three
-# times more, one at a time. If one of them fails again, the tests have failed. Otherwise the summary calls them flaky.
+# summarize DIR…: ctest's summary of the last attempt, and the cases that were skipped or repeated within a test. The
+# patterns are those of bats and Node.js, of cmocka, and of pytest and our own helpers.
+summarize() {
+    sed -n '/tests passed/,$p' "${!#}/ctest.log"
+    sed -En -e 's/^([^ ]+:) [# ]*ok [0-9]+ (- )?(.*) # (skip|SKIP)(.*)/SKIPPED \1 \3:\5/p' \
+        -e 's/^([^ ]+:) \[  SKIPPED \] ([^:]*)$/SKIPPED \1 \2/p' \
+        -e 's/^([^ ]+:) [# ]*(SKIPPED|REPEATED) /\2 \1 /p' \
+        -e 's/^[\t ]*[0-9]+ - ([^ ]+) \(Skipped\).*/SKIPPED \1/p' "${@/%//output.log}" "$1/ctest.log" | sort -u
+}
+
+# run_tests PRESET WHAT ARGUMENT…: runs what ctest selects, and prints a summary. Unless a fault is proven, tests that
+# fail run three times more, one at a time. If one of them fails again, the tests have failed. Otherwise the summary
+# calls them flaky.
 run_tests() {
-    local preset=$1 log=$LOGS/ctest-$2.log again=$LOGS/ctest-$2-again.log what=$2 failed
+    local preset=$1 first=$LOGS/$2 again=$LOGS/$2/again what=$2 failed
     shift 2
-    printf '==> Running the %s tests, %s at once\n' "$what" "$AT_ONCE"
-    if logged_ctest "$log" --preset "$preset" --parallel "$AT_ONCE" "$@"; then
-        sed -n '/tests passed/,$p' "$log"
+    rm -rf "$first"
+    printf '==> Running the %s tests, %s at once, with DDBLOCK_TEST_SEED=%s\n' "$what" "$AT_ONCE" "$DDBLOCK_TEST_SEED"
+    if logged_ctest "$first" --preset "$preset" --parallel "$AT_ONCE" "$@"; then
+        summarize "$first"
         return
     fi
-    failed=$(sed -n '/^The following tests FAILED:/,$ s/^[\t ]*[0-9]* - \([^ ]*\) .*/\1/p' "$log")
-    show_failures "$log"
+    failed=$(sed -n '/^The following tests FAILED:/,$ s/^[\t ]*[0-9]* - \([^ ]*\) .*/\1/p' "$first/ctest.log")
     if [ -z "$failed" ] || [ "$(wc -l <<<"$failed")" -gt "$AGAIN_MAX" ]; then
-        die "tests failed; the whole of it is in $log"
+        die "tests failed; the logs are in $first"
     fi
     printf '==> Testing three times more, one at a time: %s\n' "${failed//$'\n'/ }"
-    if ! logged_ctest "$again" --preset "$preset" --rerun-failed --repeat until-fail:3; then
-        show_failures "$again"
-        die "tests failed again; the whole of it is in $log and $again"
-    fi
-    sed -n '/tests passed/,$p' "$again"
-    printf 'FLAKY: these failed, and then passed three times. Find the cause in %s:\n%s\n' "$log" "$failed"
+    logged_ctest "$again" --preset "$preset" --tests-regex "^(${failed//$'\n'/|})$" --repeat until-fail:3 ||
+        die "tests failed again; the logs are in $first"
+    summarize "$first" "$again"
+    printf 'FLAKY: these failed, and then passed three times. Find the cause in %s:\n%s\n' "$first" "$failed"
+    sed -En -e 's/^([^ ]+:) [# ]*not ok [0-9]+ (- )?/REPEATED \1 /p' -e 's/^([^ ]+:) FAILED /REPEATED \1 /p' \
+        -e 's/^([^ ]+:) \[  FAILED  \] ([^:]*)$/REPEATED \1 \2/p' "$first/output.log" |
+        awk -v failed=" ${failed//$'\n'/: }:" 'index(failed, " " $2) && !seen[$0]++'
 }

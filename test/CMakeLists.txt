@@ -112,6 +112,12 @@ target_include_directories(torture_calls PRIVATE ${PROJECT_SOURCE_DIR}/test)
 target_compile_options(torture_calls PRIVATE -fno-sanitize=all)
 target_link_options(torture_calls PRIVATE -fno-sanitize=all)
 
+if(DDBLOCK_SANITIZE)
+    target_sources(ddblock_cli PRIVATE sanitizer_options.c)
+    target_compile_definitions(ddblock_cli PRIVATE
+        DDBLOCK_SANITIZER_OPTIONS="include_if_exists='${PROJECT_SOURCE_DIR}/build/log/sanitizer.options'")
+endif()
+
 add_subdirectory(stress)
 if(DDBLOCK_QUICK_TESTS)
     add_subdirectory(last_release)
@@ -135,7 +141,8 @@ list(FILTER suites EXCLUDE REGEX "^release/") # scripts/release --try runs them
 foreach(suite ${suites})
     string(REGEX REPLACE "[/.]" "_" name ${suite})
     string(REGEX REPLACE "_bats$" "" name ${name})
-    add_test(NAME ${name} COMMAND bats --print-output-on-failure ${CMAKE_CURRENT_SOURCE_DIR}/${suite})
+    add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/support/keep_files.sh
+             bats --print-output-on-failure --no-tempdir-cleanup ${CMAKE_CURRENT_SOURCE_DIR}/${suite})
     set_tests_properties(${name} PROPERTIES
         ENVIRONMENT "DDBLOCK=$<TARGET_FILE:ddblock_cli>;DDBLOCK_RELEASE=${PROJECT_SOURCE_DIR}/build/release/cli/ddblock")
     if(name MATCHES "^torture_")
@@ -152,7 +159,8 @@ file(GLOB suites CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */*_test
 foreach(suite ${suites})
     string(REGEX REPLACE "[/.]" "_" name ${suite})
     string(REGEX REPLACE "_js$" "" name ${name})
-    add_test(NAME ${name} COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/${suite})
+    add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/support/keep_files.sh
+             node --test-reporter=tap ${CMAKE_CURRENT_SOURCE_DIR}/${suite})
     set_property(TEST ${name} PROPERTY ENVIRONMENT
                  "DDBLOCK=$<TARGET_FILE:ddblock_cli>"
                  "DDBLOCK_RELEASE=${PROJECT_SOURCE_DIR}/build/release/cli/ddblock"

@@ -27,11 +27,15 @@ node_test() {
     local name failed=0
     local -A pids
     for name; do
-        with_addon timeout 300 node "$ROOT/bindings/node/test/$name.test.js" </dev/null >"$BATS_TEST_TMPDIR/$name" 2>&1 3>&- &
+        with_addon timeout 300 node --test-reporter=tap "$ROOT/bindings/node/test/$name.test.js" \
+            </dev/null >"$BATS_TEST_TMPDIR/$name" 2>&1 3>&- &
         pids[$name]=$!
     done
     for name; do
-        wait "${pids[$name]}" && continue
+        if wait "${pids[$name]}"; then
+            sed -n '/ # SKIP/s/^/# /p' "$BATS_TEST_TMPDIR/$name" >&3 # for the summary
+            continue
+        fi
         echo "$name.test.js has failed:"
         cat "$BATS_TEST_TMPDIR/$name"
         failed=1

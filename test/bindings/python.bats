@@ -9,7 +9,7 @@ ROOT=$BATS_TEST_DIRNAME/../..
     [ -e "$ROOT/build/venv/test/installed.txt" ] || skip "scripts/test has not installed pytest"
     [ -n "${DDBLOCK_TEST_DYNAMODB_ENDPOINT:-}" ] || skip 'no DynamoDB to test with'
     cd "$ROOT"
-    PYTHONPATH=$build/bindings/python build/venv/test/bin/pytest --basetemp "$BATS_TEST_TMPDIR/pytest" </dev/null 3>&-
+    PYTHONPATH=$build/bindings/python build/venv/test/bin/pytest -ra --basetemp "$BATS_TEST_TMPDIR/pytest" </dev/null >&3 3>&-
 }
 
 # scripts/release takes too long for this set, but fails on a function that glibc 2.17 lacks.

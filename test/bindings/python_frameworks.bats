@@ -9,8 +9,8 @@ frameworks() {
     [ -e "$package/ddblock/libddblock.so" ] || skip "no release build"
     [ -e build/venv/frameworks/installed.txt ] || skip "scripts/test --long has not installed the frameworks"
     unset PYTHONDONTWRITEBYTECODE # or each of the many processes would compile its framework
-    PYTHONPYCACHEPREFIX=$PWD/build/cache/python PYTHONPATH=$package build/venv/frameworks/bin/pytest \
-        --basetemp "$BATS_TEST_TMPDIR/pytest" "bindings/python/test/frameworks/$1" </dev/null 3>&-
+    PYTHONPYCACHEPREFIX=$PWD/build/cache/python PYTHONPATH=$package build/venv/frameworks/bin/pytest -ra \
+        --basetemp "$BATS_TEST_TMPDIR/pytest" "bindings/python/test/frameworks/$1" </dev/null >&3 3>&-
 }
 
 @test "gevent and eventlet" {

@@ -6,7 +6,8 @@ breaks_no_promise() {
     [ -n "${DDBLOCK_TEST_DYNAMODB_ENDPOINT:-}" ] ||
         skip 'DDBLOCK_TEST_DYNAMODB_ENDPOINT is not set: see test/support/engines.js'
     run node "$BATS_TEST_DIRNAME/chaos.js" --profile "$@" --build "${DDBLOCK%/cli/*}" \
-        --out "$BATS_TEST_DIRNAME/../../build/log/chaos-$1" 3>&-
+        ${DDBLOCK_TEST_SEED:+--seed "$DDBLOCK_TEST_SEED"} \
+        --out "${DDBLOCK_TEST_LOGS:-$BATS_TEST_DIRNAME/../../build/log}/chaos-$1" 3>&-
     echo "$output"
     [ "$status" -eq 0 ]
     [[ $output == *"No promise was broken."* ]]

@@ -43,6 +43,9 @@ NEW_PARTS = (
     "test/npm/node_modules",
 )
 
+# The tests of 0.4.0 do not yet say when a promise is broken. This is how their checks of one fail.
+UNMARKED_PROMISE = rb"(-e overlap \]|all of the job is dead)' failed|^> +assert trace == sorted"
+
 Outcome = Literal["passed", "failed", "skipped"]
 
 
@@ -97,7 +100,8 @@ def run(*command: str | Path) -> tuple[int, str]:
     output = b""
     with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE) as process:
         for line in process.stdout or ():
-            sys.stdout.buffer.write(line)
+            mark = b"BROKEN PROMISE: " if re.search(UNMARKED_PROMISE, line) else b""
+            sys.stdout.buffer.write(mark + line)
             sys.stdout.flush()
             output += line
     return process.returncode, output.decode(errors="replace")
@@ -138,7 +142,7 @@ def run_suite(file: str) -> tuple[int, list[Case]]:
     if file.endswith(".js"):
         status, output = run("node", "--test-reporter=tap", file)
     else:
-        status, output = run("bats", "--print-output-on-failure", file)
+        status, output = run("bats", "--print-output-on-failure", "--no-tempdir-cleanup", file)
     return status, tap_cases(output)
 
 

@@ -25,6 +25,10 @@ END
     printf '%s\n' 'import ddblock' 'def test_changed(): assert ddblock.NUMBER == 1' 'def test_same(): pass' \
         >bindings/python/test/test_a.py
     git init -q
+    commit
+}
+
+commit() {
     git add test bindings pyproject.toml
     git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm release
 }
@@ -67,6 +71,13 @@ only_listed_cases_fail() {
     list node_a test_changed
     CRASH=1 run -1 suite node_a
     [[ $output == *"did not run to its end"* ]]
+}
+
+@test "an overlap in an old test is reported as a broken promise" {
+    printf '@test "a" {\n%s\n%s\n}\n' 'touch overlap' '[ ! -e overlap ]' >test/cli/a.bats
+    commit
+    run -1 suite cli_a
+    [[ $output == *"BROKEN PROMISE"* ]]
 }
 
 @test "an entry needs one of the three reasons" {

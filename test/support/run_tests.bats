@@ -9,9 +9,10 @@ setup() {
     . "$BATS_TEST_DIRNAME/../../scripts/run_tests.sh"
     cd "$BATS_TEST_TMPDIR"
     LOGS=.
+    unset LSAN_OPTIONS UBSAN_OPTIONS TSAN_OPTIONS # of the run that this test is part of
     # shellcheck disable=SC2317 # run_tests calls it
     ctest_beside_emulators() {
-        ctest "$@"
+        "${fixed_layout[@]}" ctest "$@"
     }
 }
 
@@ -53,4 +54,72 @@ ONCE='[ -e ran ] || { touch ran; echo "said at first"; exit 1; }'
     with_tests bad false worse 'echo "and says why"; false'
     run -1 run_tests p quick
     [[ $output == *"and says why"* && $output != *"one at a time"* ]]
+}
+
+@test "a broken promise is not repeated" {
+    with_tests racy 'if mkdir ran; then echo "# BROKEN PROMISE: an overlap"; false; fi' slow "${ONCE//ran/was}"
+    run -1 run_tests p quick
+    [[ $output == *"racy: # BROKEN PROMISE: an overlap"*"never repeated"* && $output != *"one at a time"* ]]
+}
+
+@test "a broken promise counts if its test passes, also in a repetition" {
+    with_tests racy "$ONCE; ! mkdir second || echo BROKEN PROMISE"
+    run -1 run_tests p quick
+    [[ $output == *"one at a time: racy"*"never repeated"* ]]
+}
+
+# compile_faulty OPTION…: a program with three faults, of which the number of its arguments chooses one.
+compile_faulty() {
+    cat >faulty.c <<'END'
+#include <stdlib.h>
+int main(int argc, char **argv)
+{
+    char *block = malloc(1);
+    for (int i = 0; i < 100; i++) block = malloc(1);
+    return argc == 1 ? block[1] : argc == 2 ? argc + 2147483647 : 0;
+}
+END
+    gcc -fsanitize=address,undefined -fno-sanitize-recover=all -o faulty faulty.c "$@"
+}
+
+# is_reported ENV_ARGUMENT: each fault fails the run, although the test ignores both output and status.
+is_reported() {
+    with_tests careless "for a in '' 1 '1 2'; do env $1 ../faulty \$a 2>/dev/null; done; true"
+    run -1 run_tests p quick
+    [[ $output == *heap-buffer-overflow* && $output == *undefined-behavior* && $output == *"memory leaks"* ]]
+    [ ! -e sanitizer.options ]
+}
+
+@test "a sanitizer's report counts if the test swallows it and sets its own options" {
+    compile_faulty
+    is_reported ASAN_OPTIONS=verify_asan_link_order=0
+}
+
+@test "a sanitizer's report counts if the test clears the tool's environment" {
+    compile_faulty "$BATS_TEST_DIRNAME/../sanitizer_options.c" \
+        -DDDBLOCK_SANITIZER_OPTIONS="\"include_if_exists=$PWD/sanitizer.options\""
+    is_reported -i
+}
+
+@test "a repetition has the same seed, and the first failure's files are kept" {
+    echo 'echo "$DDBLOCK_TEST_SEED" >>../seeds; wc -l <../seeds | tee "$TMPDIR/run" >"$DDBLOCK_TEST_LOGS/run";' "$ONCE" >slow
+    with_tests slow "'$BATS_TEST_DIRNAME/keep_files.sh' sh ../slow"
+    TMPDIR=$PWD run -0 run_tests p quick
+    [[ $(uniq -c seeds) =~ ^\ *4\ [0-9]+$ ]]
+    [ "$(cat quick/run t.*/run)" = $'1\n1' ]
+}
+
+@test "the summary names skipped and repeated cases" {
+    printf '%s\n' 'ok 1 in bats # skip no root' '    ok 2 - in node # SKIP' '[  SKIPPED ] in_cmocka' \
+        '[  SKIPPED ] 1 test(s), listed below:' 'SKIPPED [1] a.py:3: too old' '    # REPEATED a row' 'not ok 3 listed' >said
+    with_tests many 'cat ../said' slow 'if mkdir ran; then echo not ok 1 a late one; false; fi'
+    run -0 run_tests p quick
+    diff <(grep '^SKIPPED\|^REPEATED' <<<"$output" | LC_ALL=C sort) - <<'END'
+REPEATED many: a row
+REPEATED slow: a late one
+SKIPPED many: [1] a.py:3: too old
+SKIPPED many: in bats: no root
+SKIPPED many: in node:
+SKIPPED many: in_cmocka
+END
 }
