@@ -7,6 +7,7 @@ const test = require("node:test");
 
 const { COMMAND_LATE_MS_MAX, judge } = require("./judge");
 const { parseLine } = require("./actors");
+const { report } = require("./report");
 
 /* A life of a lock that is as it should be: acquired at 100, held until 400, released. */
 function life(who, token, start, number = 0)
@@ -261,4 +262,18 @@ test("a scheduled time with no success, with two, or with a costly skip", () =>
         ["each scheduled time has one success"]);
     assert.deepStrictEqual(rulesBroken([success, { ...minute, late_requests: 2 }]),
         ["a start that is skipped makes one request"]);
+});
+
+test("the report speaks of a broken promise only if a slow machine cannot be the cause", () =>
+{
+    const isProven = (...history) =>
+        report(judge([{ kind: "run", at: 0 }, ...history])).includes("BROKEN PROMISE");
+    const twice = [{ kind: "scheduled", at: 900, scheduled_s: 0 }, ...[1, 2].map(n =>
+        ({ kind: "succeeded", at: 200 * n, who: `run-${n}#1`, scheduled: "1970-01-01T00:00:00Z" }))];
+
+    assert.ok(isProven(...life("ours-1#1", 1, 0), ...life("ours-2#1", 2, 100)));
+    assert.ok(!isProven({ kind: "final", at: 5, lock: "a", took_ms: 32000, acquired: false }));
+    assert.ok(!isProven(...twice));
+    assert.ok(isProven(...twice, ...life("run-1#1", 1, 0),
+        { kind: "ended", at: 230, who: "run-1#1", code: 0, expected: true }));
 });

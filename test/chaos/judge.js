@@ -175,7 +175,7 @@ function judgeCommands(acquisitions, records, writes, figures, violate)
         if (late_ms > COMMAND_LATE_MS_MAX)
         {
             violate("a command is ended with its lease", until,
-                `${lock}: ${who}, token ${token}, ran ${late_ms.toFixed(0)} ms beyond`);
+                `${lock}: ${who}, token ${token}, ran ${late_ms.toFixed(0)} ms beyond`, { maybeSlow: true });
         }
     }
 }
@@ -193,21 +193,24 @@ function judgeProcesses(records, figures, violate)
         else if (isCrash)
         {
             violate("no process fails by itself", at,
-                `${who} ended with ${signal === null ? `status ${code}` : signal}`);
+                `${who} ended with ${signal === null ? `status ${code}` : signal}`,
+                { maybeSlow: signal === null });
         }
         if (kind === "final" && !acquired)
         {
             violate("after all faults every lock is acquired", at,
-                `${lock}: not in ${took_ms.toFixed(0)} ms`);
+                `${lock}: not in ${took_ms.toFixed(0)} ms`, { maybeSlow: true });
         }
     }
 }
 
-/* Returns { violations: [{ rule, at, text }…], figures } with what they were found in. */
+/* Returns { violations: [{ rule, at, text, maybeSlow }…], figures } with what they were found in.
+ * maybeSlow says that a slow machine could be the cause. */
 function judge(history)
 {
     const violations = [];
-    const violate = (rule, at, text) => violations.push({ rule, at, text });
+    const violate = (rule, at, text, { maybeSlow = false } = {}) =>
+        violations.push({ rule, at, text, maybeSlow });
     const records = [...history].sort((a, b) => (a.at ?? a.to) - (b.at ?? b.to));
     const writes = records.filter(record => record.kind === "write");
     const acquisitions = acquisitionsOf(records);

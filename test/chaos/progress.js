@@ -72,7 +72,7 @@ function judgeWithoutFaults({ run, records, lateNpm, figures }, violate)
             figures.excused++;
             return;
         }
-        violate(rule, at, text);
+        violate(rule, at, text, { maybeSlow: true });
     };
 
     for (const { kind, at, who, lock, status } of played)
@@ -83,7 +83,7 @@ function judgeWithoutFaults({ run, records, lateNpm, figures }, violate)
         }
         if (kind === "ended")
         {
-            violate("without faults, no process ends", at, who);
+            violate("without faults, no process ends", at, who, { maybeSlow: true });
         }
     }
     for (const { lock, who, until } of lateNpm)
@@ -96,21 +96,25 @@ function judgeWithoutFaults({ run, records, lateNpm, figures }, violate)
 /* Each scheduled time of the fleet has one success, and a start after it costs one request. */
 function judgeSchedule(records, violate)
 {
-    const successes = records.filter(({ kind }) => kind === "succeeded")
-        .map(({ scheduled }) => Date.parse(scheduled) / 1000);
+    const successes = records.filter(({ kind }) => kind === "succeeded");
+    /* A success is rightly repeated if its server was too slow to record it. */
+    const wasRecorded = ({ who }) => records.some(each => each.who === who && each.op === "release") &&
+        records.some(each => each.who === who && each.kind === "ended" && each.code === 0);
 
     for (const { at, scheduled_s, late_requests } of records.filter(({ kind }) => kind === "scheduled"))
     {
         const time = new Date(scheduled_s * 1000).toISOString();
-        const count = successes.filter(success_s => success_s === scheduled_s).length;
+        const runs = successes.filter(({ scheduled }) => Date.parse(scheduled) / 1000 === scheduled_s);
 
-        if (count !== 1)
+        if (runs.length !== 1)
         {
-            violate("each scheduled time has one success", at, `${time}: ${count}`);
+            violate("each scheduled time has one success", at, `${time}: ${runs.length}`,
+                { maybeSlow: !runs.slice(0, -1).some(wasRecorded) });
         }
         else if (late_requests !== 1)
         {
-            violate("a start that is skipped makes one request", at, `${time}: ${late_requests}`);
+            violate("a start that is skipped makes one request", at, `${time}: ${late_requests}`,
+                { maybeSlow: true });
         }
     }
 }

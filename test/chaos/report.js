@@ -1,6 +1,7 @@
 /* report.js - what a run of scripts/chaos was, in figures. */
 "use strict";
 
+const { BROKEN_PROMISE } = require("../support/promise");
 const { clientOf } = require("./acquisitions");
 
 const CLIENTS = ["ours", "run", "npm"];
@@ -106,8 +107,9 @@ function notices({ figures, records })
 function report(verdict)
 {
     const run = verdict.run;
-    const broken = verdict.violations.map(({ rule, at, text }) =>
-        `- at ${seconds(at)}: ${rule}: ${text}`);
+    const broken = [...verdict.violations].sort((a, b) => a.maybeSlow - b.maybeSlow)
+        .map(({ rule, at, text, maybeSlow }) =>
+            `- ${maybeSlow ? "" : `${BROKEN_PROMISE} `}at ${seconds(at)}: ${rule}: ${text}`);
 
     return [
         `# Chaos: ${seconds(run.length_ms)} of the profile ${run.profile}, seed ${run.seed}`,

@@ -8,7 +8,7 @@ load helpers
     run node --test "$BATS_TEST_DIRNAME/judge-test.js"
     echo "$output"
     [ "$status" -eq 0 ]
-    [[ $output == *"# pass 24"* ]]
+    [[ $output == *"# pass 25"* ]]
 }
 
 @test "two minutes of chaos break no promise" {

@@ -51,6 +51,7 @@ has_places() {
     start_waiters 40
     kill -TERM "$holder_pid"
     expect_ends 0 0
+    assert_promise sort --check --numeric-sort --unique tokens
     [ "$(cat tokens)" = "$(seq 2 41)" ]
 }
 

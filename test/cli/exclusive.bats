@@ -214,11 +214,12 @@ write_among_three_readers() {
     done
     started=$EPOCHREALTIME
     run -0 ddblock run --wait "$2" --limit "$1" --exclusive "$LOCK" -- \
-        sh -c 'date +%s%6N; touch writing; sleep 0.3; ! ls reading.* 2>/dev/null && rm writing'
+        sh -c 'date +%s%6N; touch writing; sleep 0.3; ! ls reading.* 2>/dev/null || touch overlap; rm writing'
+    assert_promise [ ! -e overlap ]
     echo "# it started after $(((lines[-1] - ${started/[.,]/}) / 1000)) ms" >&3
     rm began.*
     wait_until test -e began.1
-    [ ! -e overlap ]
+    assert_promise [ ! -e overlap ]
 }
 
 @test "three readers in a loop do not starve a writer in a lock file" {

@@ -94,6 +94,13 @@ wait_until() {
     return 1
 }
 
+# assert_promise COMMAND…: for a check that no slowness of the machine can make fail. Its failure is never repeated.
+assert_promise() {
+    "$@" && return
+    echo "BROKEN PROMISE: $*"
+    return 1
+}
+
 # Each thread stops by itself, some time after the signal.
 is_stopped() {
     [ -e "/proc/$1" ] && ! grep -q '^State:.[^T]' "/proc/$1"/task/*/status

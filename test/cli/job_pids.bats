@@ -48,7 +48,7 @@ next_holder_is_alone() {
     ddblock run --quiet --wait 30s --poll 100ms "$LOCK" -- sh -c 'echo new >>log; sleep 0.2'
     kill -CONT "$pid" 2>/dev/null || true
     wait_until test -s status
-    flock --timeout 20 log true # all of the job is dead
+    assert_promise flock --timeout 20 log true # all of the job is dead
     uniq -c log
     [ "$(tail -n 1 log)" = new ]
 }

@@ -47,8 +47,12 @@ try_tree() {
     kill -CONT "$pid" 2>/dev/null || true
     wait "$pid" || status=$?
     [[ $status =~ ^($expected)$ ]]
-    flock --timeout 10 log true # all of the job is dead
-    [ "$(tail -n 1 log)" = new ] || [ "$end" = break_lock ]
+    assert_promise flock --timeout 10 log true # all of the job is dead
+    if [[ $* == *--lease* ]]; then # a slow machine may not end the job within a short lease
+        [ "$(tail -n 1 log)" = new ]
+    elif [ "$end" != break_lock ]; then
+        assert_promise [ "$(tail -n 1 log)" = new ]
+    fi
     grep -q '^State:.[RS]' "/proc/$(<daemon)/status"
     rm log
 }

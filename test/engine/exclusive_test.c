@@ -361,7 +361,7 @@ static void take_turn(struct contest *contest, ddblock_client *client, bool writ
         contest->faults++;
         return;
     }
-    contest->faults += atomic_fetch_add(&contest->inside, weight) + weight > LIMIT;
+    assert_promise(atomic_fetch_add(&contest->inside, weight) + weight <= LIMIT);
     (void)usleep(POLL_US);
     contest->inside -= weight;
     contest->faults += ddblock_release(lock, NULL) != DDBLOCK_OK;

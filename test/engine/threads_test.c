@@ -86,7 +86,7 @@ static void contend(ddblock_store *store)
         assert_int_equal(workers[i].failures, 0);
     }
     for (int i = 0; i < LOCKS; i++) {
-        assert_int_equal(guarded[i].wrong, 0);
+        assert_promise(guarded[i].wrong == 0);
         holds += guarded[i].holds;
     }
     assert_int_equal(holds, THREADS * ROUNDS);
@@ -187,7 +187,7 @@ TEST(many_take_turns_with_one_lock)
         assert_int_equal(pthread_join(threads[i], &failed), 0);
         assert_null(failed);
     }
-    assert_int_equal(turns.wrong, 0);
+    assert_promise(turns.wrong == 0);
     assert_int_equal(ddblock_store_metrics(store, &metrics), DDBLOCK_OK);
     assert_int_equal(metrics.requests_acquire, turns.served);
     assert_int_equal(metrics.requests_release, turns.served);

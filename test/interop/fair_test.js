@@ -5,6 +5,7 @@ const assert = require("assert");
 const { test } = require("node:test");
 const { Gate } = require("./peers.js");
 const sides = require("./sides.js");
+const { assertPromise } = require("../support/promise.js");
 
 const NOISE_MS = 60000;
 
@@ -42,7 +43,7 @@ async function rejoinAfterHeartbeat(where)
     assert.equal(await first.pass(), null, "joining does not disturb the holder");
     assert.deepEqual(await queueOf(where, lock, 3), numbers);
     await second.held;
-    assert.ok(waiters.every(waiter => !waiter.has));
+    assertPromise(waiters.every(waiter => !waiter.has), "two have the lock");
     await second.pass();
     await holder.release();
     for (const token of [2, 3, 4])
@@ -51,7 +52,7 @@ async function rejoinAfterHeartbeat(where)
 
         waiters.splice(waiters.indexOf(next), 1);
         assert.equal(await next.held, token);
-        assert.ok(waiters.every(waiter => !waiter.has));
+        assertPromise(waiters.every(waiter => !waiter.has), "two have the lock");
         await next.release();
     }
 }
@@ -73,7 +74,7 @@ async function passedByThePackage(where)
     await queueOf(where, lock, 0);
     waiter.child.kill("SIGCONT");
     assert.deepEqual(await queueOf(where, lock, 1), numbers);
-    assert.equal(waiter.has, false);
+    assertPromise(!waiter.has, "two have the lock");
     await theirs.release();
     assert.equal(await waiter.held, 3);
     await waiter.release();

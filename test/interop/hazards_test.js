@@ -8,6 +8,7 @@ const { test } = require("node:test");
 const { Gate } = require("./peers.js");
 const { expectOurs } = require("./items.js");
 const sides = require("./sides.js");
+const { assertPromise } = require("../support/promise.js");
 
 const LEASE_MS = 3000;
 const NOISE_MS = 5000;
@@ -74,7 +75,7 @@ hazard("D1: a lease of 2^31 ms and more is stolen by it at once; ours cannot be 
         expectOurs(await sides.readItem(where, lock), {}, 2 ** 31 - 1, 3);
         const second = sides.theirProcess(where, lock, "npm", beats({ retryCount: 0 }));
         await sides.sleep(2000);
-        assert.equal(second.has, false);
+        assertPromise(!second.has, "two have the lock");
         await second.kill();
         await holder.release();
     });
@@ -138,7 +139,7 @@ hazard("D5: an item from the future is waited for as long as its lease, not as i
         const ours = await tryOnce(where, lock, "--trust-local-time", "--wait", "30s");
         assert.equal(ours.status, 0, ours.err);
         assert.equal(ours.out, "2\n");
-        assert.ok(Date.now() - begun >= 1500);
+        assertPromise(Date.now() - begun >= 1500, "taken before the lease was over");
     });
 
 /* Its heartbeat is on the way while it releases. */
@@ -164,7 +165,7 @@ hazard("D6: a late heartbeat of its revives the lock it released: we wait for th
         const begun = Date.now();
         const ours = sides.ours(where, lock, []);
         assert.equal(await sides.within(LEASE_MS + NOISE_MS, "the lock", ours.held), 2);
-        assert.ok(Date.now() - begun >= LEASE_MS, "before the lease was over");
+        assertPromise(Date.now() - begun >= LEASE_MS, "taken before the lease was over");
         await ours.release();
     });
 

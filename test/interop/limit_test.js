@@ -5,6 +5,7 @@
 const assert = require("assert");
 const { test } = require("node:test");
 const sides = require("./sides.js");
+const { assertPromise } = require("../support/promise.js");
 
 const LIMIT = 3;
 const CLIENTS = 8;
@@ -52,7 +53,8 @@ async function play(where, t)
             const event = client === 0 ? {} : await side.told("acquired");
             const slot = event.slot || 1;
             side.taken = event.time ? Date.parse(event.time) : Date.now();
-            assert.ok(!holders.has(slot), `two have slot ${slot}`);
+            assertPromise(!holders.has(slot), `two have slot ${slot}`);
+            assertPromise(slot <= LIMIT, `slot ${slot} is beyond the limit`);
             holders.set(slot, client);
             wake(side);
         }).catch(error =>

@@ -12,6 +12,7 @@ const assert = require("assert");
 const { test } = require("node:test");
 const { performance } = require("perf_hooks");
 const sides = require("./sides.js");
+const { assertPromise } = require("../support/promise.js");
 const { expectOurs } = require("./items.js");
 
 /* A holder that is stopped for most of a lease loses it. One with heartbeats must hold its lock
@@ -124,7 +125,7 @@ function start(row, where, lock, part)
 /* Follows the item from before it is there until it has another token. A version of it was written
  * after the beginning of the last read that did not show it. Ends with the holder's last version,
  * for how long at least it had stood, and the wall clock then. */
-async function follow(where, lock)
+async function follow(where, lock, periodMs)
 {
     let item = null;
     let notBefore = 0;
@@ -145,7 +146,7 @@ async function follow(where, lock)
             notBefore = before;
         }
         before = asked;
-        await sides.sleep(100);
+        await sides.sleep(periodMs);
     }
     return null; /* the row has failed by then */
 }
@@ -161,6 +162,21 @@ function limitMs(row)
     return (row.waiter === "ours" || row.end === "release" ? 1 : 2) * row.leaseMs + NOISE_MS;
 }
 
+function expectLeaseWasOver(row, { last, stoodMs, wallMs })
+{
+    const trusting = row.trust === "waiter" || row.trust === "both";
+    if (trusting && last.lockAcquiredTimeUnixMs !== undefined)
+    {
+        /* 10 ms: timers and the wall clock are not one clock. */
+        const age = wallMs - Number(last.lockAcquiredTimeUnixMs.N);
+        assertPromise(age >= row.leaseMs - 10, `taken when it was ${age} ms old`);
+    }
+    else
+    {
+        assertPromise(stoodMs >= row.leaseMs - 2, `taken after ${stoodMs} ms`);
+    }
+}
+
 async function endOpen(row, lockAt, holder, waiter)
 {
     if (row.end === "release")
@@ -170,18 +186,7 @@ async function endOpen(row, lockAt, holder, waiter)
     }
     await holder.kill();
     const token = await within(row, waiter);
-    const { last, stoodMs, wallMs } = await lockAt.following;
-    const trusting = row.trust === "waiter" || row.trust === "both";
-    if (trusting && last.lockAcquiredTimeUnixMs !== undefined)
-    {
-        /* 10 ms: timers and the wall clock are not one clock. */
-        const age = wallMs - Number(last.lockAcquiredTimeUnixMs.N);
-        assert.ok(age >= row.leaseMs - 10, `taken when it was ${age} ms old`);
-    }
-    else
-    {
-        assert.ok(stoodMs >= row.leaseMs - 2, `taken after ${stoodMs} ms`);
-    }
+    expectLeaseWasOver(row, await lockAt.following);
     return token;
 }
 
@@ -196,7 +201,7 @@ async function endClosed(row, lockAt, holder, waiter)
     }
     await holder.kill();
     await sides.sleep(1000);
-    assert.equal(waiter.has, false, "a fail-closed lock is nobody's before a person ends it");
+    assertPromise(!waiter.has, "a fail-closed lock was taken before a person ended it");
     const broken = await sides.tool(where,
         ["break", "--yes", "--table", where.table, ...lock.options, lock.text]);
     assert.equal(broken.status, 0, broken.err);
@@ -212,13 +217,18 @@ async function play(row, where, t)
 {
     const lock = lockFor(row.keys);
     const token = (count) => (row.closed ? 0 : count);
-    const following = row.end === "death" && !row.closed && follow(where, lock);
+    const following = !row.closed && follow(where, lock, row.end === "death" ? 100 : 1000);
     const holder = start(row, where, lock, "holder");
 
     assert.equal(await sides.within(30000, "the free lock", holder.held), token(1));
     const waiter = start(row, where, lock, "waiter");
     await sides.sleep(row.holdMs);
-    assert.equal(waiter.has, false, "two have the lock");
+    if (waiter.has)
+    {
+        assertPromise(!row.closed && await waiter.held > 1, "two have the lock");
+        expectLeaseWasOver(row, await following);
+        assert.fail("the holder did not renew its lock for a whole lease");
+    }
     assert.equal(holder.lost(), "");
     if (row.holder === "ours")
     {
@@ -228,6 +238,7 @@ async function play(row, where, t)
     const got = await (row.closed ? endClosed : endOpen)(row, { where, lock, following },
         holder, waiter);
     t.diagnostic(`handed over in ${Math.round(performance.now() - ended)} ms, of ${limitMs(row)}`);
+    assertPromise(got >= token(2), `the token did not rise, but is ${got}`);
     assert.equal(got, token(2));
     if (row.waiter === "ours")
     {

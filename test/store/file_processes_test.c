@@ -36,10 +36,12 @@ static void *thread_work(void *argument)
     for (int i = 0; i < TURNS && atomic_load(&shared->faults) == 0; i++) {
         uint64_t token = worker_acquire(&worker);
 
-        if (token == 0 || token > ALL_TURNS || atomic_fetch_add(&shared->holders, 1) != 0 ||
-            atomic_fetch_add(&shared->given[token], 1) != 0) {
+        if (token == 0 || token > ALL_TURNS) {
             atomic_fetch_add(&shared->faults, 1);
+            break;
         }
+        assert_promise(atomic_fetch_add(&shared->holders, 1) == 0);
+        assert_promise(atomic_fetch_add(&shared->given[token], 1) == 0);
         atomic_fetch_sub(&shared->holders, 1);
         if (!worker_release(&worker)) {
             atomic_fetch_add(&shared->faults, 1);
@@ -104,7 +106,7 @@ TEST_WITH(processes_hold_it_one_at_a_time, temp_dir_set_up, temp_dir_tear_down)
         uint64_t token = 0;
 
         assert_int_equal(read(ends[0], &token, sizeof(token)), sizeof(token));
-        assert_int_equal(token, expected);
+        assert_promise(token == expected);
     }
     for (size_t i = 0; i < WORKERS; i++) {
         assert_int_equal(child_status(children[i]), 0);
@@ -231,7 +233,7 @@ TEST_WITH(no_token_is_given_twice_after_a_kill, temp_dir_set_up, temp_dir_tear_d
         assert_int_equal(close(ends[1]), 0);
         for (int i = 0; i < 2 + round % 3; i++) {
             assert_int_equal(read(ends[0], &token, sizeof(token)), sizeof(token));
-            assert_true(token > highest);
+            assert_promise(token > highest);
             highest = token;
         }
         assert_int_equal(kill(child, SIGKILL), 0);
@@ -243,7 +245,8 @@ TEST_WITH(no_token_is_given_twice_after_a_kill, temp_dir_set_up, temp_dir_tear_d
 
         assert_true(worker_start(&worker, dir->file));
         token = worker_inherit(&worker);
-        assert_true(token > highest);
+        assert_int_not_equal(token, 0);
+        assert_promise(token > highest);
         highest = token;
         assert_true(worker_release(&worker));
         worker_end(&worker);

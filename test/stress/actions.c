@@ -25,7 +25,7 @@ static bool succeeded(struct actor *actor, ddblock_status status)
 {
     if (ddblock_status_class(status) == DDBLOCK_CLASS_BUG || status == DDBLOCK_INVALID ||
         status == DDBLOCK_BAD_ITEM || status == DDBLOCK_WRONG_KIND || status == DDBLOCK_NO_TABLE) {
-        fail("%s: %s", actor->doing, ddblock_status_name(status));
+        fail(BROKEN_PROMISE "%s: %s", actor->doing, ddblock_status_name(status));
     }
     actor->plan->referee->failed_calls +=
         status == DDBLOCK_UNAVAILABLE || status == DDBLOCK_IN_DOUBT;
@@ -62,7 +62,7 @@ static void fork_with(ddblock_lock *lock)
               ddblock_lock_ensure(lock, 1, NULL) != DDBLOCK_FORKED);
     }
     if (child > 0 && (waitpid(child, &status, 0) != child || status != 0)) {
-        fail("a forked child believes in its parent's lock");
+        fail(BROKEN_PROMISE "a forked child believes in its parent's lock");
     }
 }
 
@@ -163,7 +163,7 @@ static unsigned pick_lock(struct actor *actor)
 static void check_no_event(const struct actor *actor)
 {
     if (actor->reported == actor->call) {
-        fail("%s: an event for a handle that the program never got", actor->doing);
+        fail(BROKEN_PROMISE "%s: an event for a handle that the program never got", actor->doing);
     }
 }
 
@@ -265,7 +265,7 @@ static void fill_free_slots(struct actor *actor)
     for (int i = 0; i < POOL_LIMIT; i++) {
         if (ddblock_acquire_wait(locks[i], DDBLOCK_FOREVER, NULL) == DDBLOCK_NOT_ACQUIRED &&
             failed_requests(actor->store) == failed) {
-            fail("a lock was refused although one of its slots is free");
+            fail(BROKEN_PROMISE "a lock was refused although one of its slots is free");
         }
     }
     for (int i = 0; i < POOL_LIMIT; i++) {
@@ -286,7 +286,7 @@ static void run_at_most_once(struct actor *actor)
     if (succeeded(actor, ddblock_acquire(actor->client, &id, &options, &lock, NULL))) {
         (void)enter(referee, LOCK_ONCE, lock);
         if (atomic_exchange(&referee->runs_begun[run % RUNS_KEPT], run) == run) {
-            fail("run %lld began twice", (long long)run);
+            fail(BROKEN_PROMISE "run %lld began twice", (long long)run);
         }
         (void)succeeded(actor, ddblock_release_done(lock, NULL));
     }
@@ -309,7 +309,7 @@ static void acquire_fail_closed(struct actor *actor)
     if (succeeded(actor, ddblock_client_open(actor->store, &closed, &client, NULL)) &&
         succeeded(actor, ddblock_acquire(client, &id, &options, &lock, NULL))) {
         if (actor->process->closed_holders++ > 0) {
-            fail("two holders of a fail-closed lock");
+            fail(BROKEN_PROMISE "two holders of a fail-closed lock");
         }
         sleep_ms(pick(actor, 10));
         actor->process->closed_holders--;

@@ -3,8 +3,8 @@
  *     stress file|table [SECONDS [SEED]]
  *
  * The table is created at $DDBLOCK_TEST_DYNAMODB_ENDPOINT. $DDBLOCK_STRESS_SECONDS replaces the
- * default duration. $DDBLOCK_STRESS_SKIP names actions of actions.c to leave out, or "faults",
- * which helps to narrow a failure down. */
+ * default duration, and $DDBLOCK_TEST_SEED the default seed. $DDBLOCK_STRESS_SKIP names actions of
+ * actions.c to leave out, or "faults", which helps to narrow a failure down. */
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -121,7 +121,8 @@ static void create_table(ddblock_dynamodb_options *options)
 int main(int argc, char **argv)
 {
     const char *duration = argc > 2 ? argv[2] : getenv("DDBLOCK_STRESS_SECONDS");
-    unsigned long long seed = argc > 3 ? strtoull(argv[3], NULL, 10) : (uint64_t)time(NULL);
+    const char *given = argc > 3 ? argv[3] : getenv("DDBLOCK_TEST_SEED");
+    unsigned long long seed = given != NULL ? strtoull(given, NULL, 10) : (uint64_t)time(NULL);
     struct referee *referee =
         mmap(NULL, sizeof(*referee), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     struct plan plan = {.skipped = getenv("DDBLOCK_STRESS_SKIP"), .referee = referee};
@@ -140,9 +141,12 @@ int main(int argc, char **argv)
     temp_dir_make(&directory);
     (void)fprintf(stderr, "seed %llu\n", seed);
     passed = run_processes(&plan, duration != NULL ? strtol(duration, NULL, 10) : SECONDS, seed);
-    (void)printf("%ld actions, %ld acquisitions, %ld takeovers, %ld failed calls\n",
-                 referee->actions, referee->acquisitions, referee->takeovers,
-                 referee->failed_calls);
+    (void)fprintf(stderr, "%ld actions, %ld acquisitions, %ld takeovers, %ld failed calls\n",
+                  referee->actions, referee->acquisitions, referee->takeovers,
+                  referee->failed_calls);
+    if (!passed) {
+        fail("its files stay in %s", directory.path);
+    }
     temp_dir_remove(&directory);
-    return passed && referee->acquisitions > 0 ? 0 : 1;
+    return referee->acquisitions > 0 ? 0 : 1;
 }

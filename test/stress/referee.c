@@ -13,6 +13,7 @@ void check_alone(struct referee *referee, unsigned index, ddblock_lock *lock)
 
         if (highest > token && ddblock_lock_remaining_ms(lock) > 0) {
             fail(
+                BROKEN_PROMISE
                 "two holders, or a token fell: %s is held with token %llu after %llu was given out",
                 NAMES[index + i], token, highest);
         }
@@ -27,7 +28,8 @@ static void note_token(struct referee *referee, unsigned index, uint64_t token)
            !atomic_compare_exchange_weak(&referee->highest_token[index], &highest, token)) {
     }
     if (highest == token) {
-        fail("token %llu of %s was given out twice", (unsigned long long)token, NAMES[index]);
+        fail(BROKEN_PROMISE "token %llu of %s was given out twice", (unsigned long long)token,
+             NAMES[index]);
     }
 }
 

@@ -13,6 +13,8 @@
 
 #include <ddblock/ddblock.h>
 
+#include "support/promise.h"
+
 enum { THREADS = 6, LEASE_MS = 600, POOL_LIMIT = 3, RUNS_KEPT = 4096 };
 
 /* The locks that all processes compete for. */

@@ -5,6 +5,9 @@
 const http = require("http");
 const { performance } = require("perf_hooks");
 
+const { BROKEN_PROMISE } = require("./promise.js");
+
+const PROVEN_FAULT = new RegExp(`${BROKEN_PROMISE}|Sanitizer:|: runtime error: `);
 const PERIOD_MS = 100;
 const LATE_MS = 500; /* usual are ten */
 const TRIES_MAX = 3;
@@ -64,7 +67,8 @@ function watch(endpoint)
     };
 }
 
-/* Runs a test that needs a machine that does not stall. A failure counts only if it did not. */
+/* Runs a test that needs a machine that does not stall. After a stall, a failure is played again,
+ * unless it is a broken promise or a sanitizer's report. */
 async function unhurried(stalls, t, play)
 {
     for (let tries = 1; ; tries++)
@@ -76,11 +80,11 @@ async function unhurried(stalls, t, play)
         }
         catch (error)
         {
-            if (tries === TRIES_MAX || !stalls.since(begun))
+            if (tries === TRIES_MAX || !stalls.since(begun) || PROVEN_FAULT.test(error.message))
             {
                 throw error;
             }
-            t.diagnostic(`played again, as the machine stood still: ${error.message}`);
+            t.diagnostic(`REPEATED ${t.name}, as the machine stood still: ${error.message}`);
         }
     }
 }

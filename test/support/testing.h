@@ -19,6 +19,8 @@
 
 #include <cmocka.h>
 
+#include "support/promise.h"
+
 #define TEST(function) TEST_WITH(function, NULL, NULL)
 
 /* A test with its own functions to run before and after it. The test and tear_down get what

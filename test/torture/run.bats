@@ -82,6 +82,7 @@ torture_once() {
         grep -q '"state": *"held"' "$dir/seen" &&
         grep -q "\"token\": *$token\\b" "$dir/seen"; }; then
         echo "$lock: status $status, token $token, but:"
+        ! grep -q '"state"' "$dir/seen" || echo "BROKEN PROMISE: the command ran twice, or without the lock"
         cat "$dir/seen" "$dir/out"
         return 1
     fi

@@ -207,9 +207,10 @@ bool world_check_belief(struct world *world, const ddblock_lock *lock)
     info = look(world);
     believes = ddblock_lock_remaining_ms(lock) > 0;
     if (believes) {
-        assert_string_equal(info.owner, OWNER);
-        assert_int_equal(info.fencing_token, ddblock_lock_fencing_token(lock));
-        assert_true(info.kind == DDBLOCK_ITEM_FAIL_OPEN || info.kind == DDBLOCK_ITEM_FAIL_CLOSED);
+        assert_promise(strcmp(info.owner, OWNER) == 0);
+        assert_promise(info.fencing_token == ddblock_lock_fencing_token(lock));
+        assert_promise(info.kind == DDBLOCK_ITEM_FAIL_OPEN ||
+                       info.kind == DDBLOCK_ITEM_FAIL_CLOSED);
     }
     trouble_resume();
     return believes;
@@ -222,7 +223,7 @@ void world_check_apart(struct world *world, const ddblock_lock *mine, const ddbl
     bool i_after = ddblock_lock_remaining_ms(mine) > 0;
 
     (void)world;
-    assert_false(i_before && they && i_after);
+    assert_promise(!(i_before && they && i_after));
 }
 
 ddblock_lock *world_acquire(struct world *world, ddblock_client *client, int64_t wait_ms)

@@ -4,6 +4,7 @@
 const assert = require("assert");
 const test = require("node:test");
 
+const { assertPromise } = require("../../../test/support/promise.js");
 const support = require("./support.js");
 const { FailOpen } = require(support.PACKAGE);
 
@@ -32,6 +33,8 @@ test("waiters get the lock in the order of their arrival", async () =>
         }
     }
     await held.release();
-    assert.deepStrictEqual(await Promise.all(turns), [2, 3, 4, 5, 6]);
+    const tokens = await Promise.all(turns);
+    assertPromise(new Set(tokens).size === tokens.length, "a token was given out twice");
+    assert.deepStrictEqual(tokens, [2, 3, 4, 5, 6]);
     await assert.rejects(client.acquireLock("a", { fair: true, limit: 2 }), /fair cannot be used: limit/);
 });

@@ -12,6 +12,8 @@ import ddblock
 ROOT = os.path.realpath(os.path.join(os.path.dirname(__file__), "../../.."))
 PATIENCE = 60
 """Seconds after which a test gives up waiting, on a busy machine."""
+BROKEN_PROMISE = "BROKEN PROMISE"
+"""The message of a check that no slowness can make fail. Its failure is never repeated."""
 
 
 def tool(*arguments: str) -> str:

@@ -4,7 +4,7 @@ import textwrap
 from typing import Callable
 
 import pytest
-from support import PATIENCE, Program, Python, break_lock
+from support import BROKEN_PROMISE, PATIENCE, Program, Python, break_lock
 
 import ddblock
 
@@ -60,9 +60,11 @@ def test_greenlets_and_threads_take_turns(green: Green, opening: str) -> None:
         on_thread(work)  # which opens the store, and then never waits in a hub again
         for result in [spawn(each) for each in [work, lambda: on_thread(work)] * 3]:
             result()
-        print(trace == sorted(2 * list(range(1, 22))))
+        print(*trace)
     """).ends_quietly()
-    assert output == "True\n"
+    trace = [int(token) for token in output.split()]
+    assert trace == sorted(2 * list(set(trace))), BROKEN_PROMISE
+    assert trace == sorted(2 * list(range(1, 22)))
 
 
 def test_more_waiters_than_descriptors(green: Green) -> None:

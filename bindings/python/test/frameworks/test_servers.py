@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Callable
 
 import pytest
-from support import PATIENCE, Program, eventually
+from support import BROKEN_PROMISE, PATIENCE, Program, eventually
 
 import ddblock
 
@@ -111,6 +111,7 @@ def serve(start: Callable[..., Program], servers: list[Program], tmp_path: Path)
 )
 def test_parent_and_workers_take_turns(serve: Serve, opening: str, server: str) -> None:
     *tokens, log = serve(server, opening, "work()")
+    assert len(set(map(int, tokens))) == len(tokens), BROKEN_PROMISE
     assert sorted(map(int, tokens)) == list(range(2, 14))
     assert "a: acquired, token 1\n" in log
 
@@ -127,6 +128,7 @@ with ddblock.memory().lock("of a store that is then collected"):
     pass
 print(threads, len(sys._current_frames()), len(ddblock._connection._open), file=sys.stderr)"""
     *tokens, log = serve("uwsgi --master", f"ddblock.dynamodb({table!r}, poll=0.02)", last)
+    assert len(set(map(int, tokens))) == len(tokens), BROKEN_PROMISE
     assert sorted(map(int, tokens)) == list(range(1, 13))
     assert "{'MainThread'} 2 1\n" in log
 
@@ -142,6 +144,7 @@ def test_a_lock_file_that_is_in_use_at_the_fork(serve: Serve, server: str, remed
 def test_the_remedy_for_uwsgi_works(serve: Serve) -> None:
     last = 'locks.lock("leader").try_acquire()'
     *tokens, _ = serve("uwsgi --master --lazy-apps", 'ddblock.file("locks")', last)
+    assert len(set(map(int, tokens))) == len(tokens), BROKEN_PROMISE
     assert sorted(map(int, tokens)) == list(range(1, 13))
 
 
@@ -173,6 +176,7 @@ for stop in signal.SIGHUP, signal.SIGTERM, signal.SIGINT:
     signal.pthread_sigmask(signal.SIG_UNBLOCK, [stop])
 """
     *tokens, _ = serve("uwsgi --master --lazy-apps", opening, last)
+    assert len(set(map(int, tokens))) == len(tokens), BROKEN_PROMISE
     assert sorted(map(int, tokens)) == list(range(1, 13))
 
 
