@@ -53,6 +53,9 @@ foreach(test ${tests})
     if(test STREQUAL "unit/cli/state_file_test.c") # another process is faster
         target_link_options(${name} PRIVATE -Wl,--wrap=mkdir)
     endif()
+    if(test STREQUAL "store/file_life_test.c") # the kernel cannot say who has a lock
+        target_link_options(${name} PRIVATE -Wl,--wrap=fcntl)
+    endif()
     if(test MATCHES "/dynamodb(_body|/page)_test\\.c$")
         target_link_options(${name} PRIVATE -Wl,--wrap=malloc)
     endif()

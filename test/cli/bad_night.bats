@@ -222,7 +222,7 @@ time_of() {
         "$1" run --file disk/locks first -- true
         ! cat /dev/zero >disk/rest 2>/dev/null
         "$1" run --file disk/locks --lease 1s --metrics-file disk/job.prom second -- sleep 2
-        ! "$1" run --no-wait --file disk/others third -- true
+        ! "$1" run --no-wait --file disk/others third -- true || exit 1
         "$1" run --file disk/others third -- echo "there is space" 2>waits &
         until grep -q "still trying" waits; do sleep 0.1; done
         sleep 2

@@ -147,3 +147,12 @@ END
     expect_end 0 "$pid"
     wait_until grep -q '^State:.S' "/proc/$(<daemon)/status"
 }
+
+# A test cannot suspend the machine, but the kernel shows a timer's clock: proc(5), "fdinfo". CLOCK_BOOTTIME is 7.
+@test "every timer of the tool and the library counts a suspend" {
+    start_holder
+    run grep -hs '^clockid:' "/proc/$pid"/fdinfo/* "/proc/$(keeper_of "$pid")"/fdinfo/*
+    [ "$status" -ne 2 ] || [ -n "$output" ] || skip "only root may look at the tool's descriptors"
+    [ "${#lines[@]}" -ge 2 ]
+    [ "$(sort -u <<<"$output")" = 'clockid: 7' ]
+}

@@ -1,8 +1,11 @@
 /* file_life_test.c - locks in a file whose holders are dead, alive or gone elsewhere. */
 #include "support/testing.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <semaphore.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -16,6 +19,22 @@
 #include "support/temp_dir.h"
 
 static const struct lock_id id = {.partition = {DDBLOCK_KEY_STRING, {(const uint8_t *)"a", 1}}};
+
+static atomic_bool lock_tests_fail;
+static atomic_int failed_lock_tests;
+
+int __real_fcntl(int fd, int command, ...);
+int __wrap_fcntl(int fd, int command, void *argument);
+
+int __wrap_fcntl(int fd, int command, void *argument)
+{
+    if (command == F_OFD_GETLK && lock_tests_fail) {
+        failed_lock_tests++;
+        errno = ENOLCK;
+        return -1;
+    }
+    return __real_fcntl(fd, command, argument);
+}
 
 static struct backend *open_store(const struct temp_dir *dir, ddblock_life life)
 {
@@ -153,6 +172,20 @@ TEST_WITH(so_has_one_that_had_renewed_it, temp_dir_set_up, temp_dir_tear_down)
 {
     assert_true(
         is_abandoned_after(*state, (struct holder){.kind = REQUEST_ACQUIRE, .renews = true}));
+}
+
+TEST_WITH(a_holder_counts_as_alive_if_the_kernel_cannot_say, temp_dir_set_up, temp_dir_tear_down)
+{
+    struct backend *holder = open_store(*state, DDBLOCK_LIFE_PROCESS);
+    struct backend *waiter = open_store(*state, DDBLOCK_LIFE_PROCESS);
+
+    (void)acquire(holder, REQUEST_ACQUIRE);
+    lock_tests_fail = true;
+    assert_promise(!look(waiter).abandoned);
+    lock_tests_fail = false;
+    assert_true(failed_lock_tests > 0);
+    backend_destroy(waiter, false);
+    backend_destroy(holder, false);
 }
 
 TEST_WITH(who_works_for_others_leaves_it_to_the_lease, temp_dir_set_up, temp_dir_tear_down)

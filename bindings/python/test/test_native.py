@@ -65,6 +65,10 @@ def test_parameters_of_functions() -> None:
         assert [t and ctypes.sizeof(t) for t in types] == list(map(size_of, declared)), name
 
 
+def test_a_tiny_duration_does_not_become_zero_which_means_off() -> None:
+    assert [_options.milliseconds(seconds) for seconds in (0, 1e-9, 0.0004, 0.002)] == [0, 1, 1, 2]
+
+
 def test_no_python_function_is_given_to_c() -> None:
     """relay.h says why."""
     assert [file.name for file in PACKAGE.glob("*.py") if "CFUNCTYPE" in file.read_text()] == []

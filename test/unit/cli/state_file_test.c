@@ -32,3 +32,22 @@ TEST_WITH(jobs_that_create_the_directory_together_use_one_file, temp_dir_set_up,
     (void)snprintf(path, sizeof(path), "%s/state/ddblock/sightings", dir->path);
     assert_int_equal(access(path, F_OK), 0);
 }
+
+/* Whoever can write to it could cut a waiter's wait for the lease short. */
+TEST_WITH(a_file_that_others_can_write_is_not_used, temp_dir_set_up, temp_dir_tear_down)
+{
+    static const mode_t modes[] = {0666, 0620, 0602, 0600};
+    const struct temp_dir *dir = *state;
+    char path[256];
+
+    assert_int_equal(setenv("XDG_STATE_HOME", dir->path, 1), 0);
+    temp_dir_put(dir, "ddblock/of-a-test", "", path);
+    for (size_t i = 0; i < sizeof(modes) / sizeof(modes[0]); i++) {
+        int fd;
+
+        assert_int_equal(chmod(path, modes[i]), 0);
+        fd = state_file_open("of-a-test", false);
+        assert_int_equal(fd >= 0, modes[i] == 0600);
+        assert_true(fd < 0 || close(fd) == 0);
+    }
+}
