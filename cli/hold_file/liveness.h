@@ -5,7 +5,8 @@
 
 #include "hold_file/storage.h"
 
-/* Records in a hold file, before it is written, that it belongs to this process. */
+/* Records in a hold file, before it is written, that it belongs to this process, and takes the
+ * flock that shows others that the process lives. */
 void background_identify(struct hold_file *file);
 
 /* True if the background process is alive. */

@@ -126,7 +126,7 @@ static void give_back(struct process *process, size_t number)
     sim_lock_release(worker->lock, succeeded);
 }
 
-/* As ddblock_release_all: nothing of the process is wanted any more. */
+/* Ends all waits of the process, and releases all its locks. */
 static void give_all_back(struct process *process)
 {
     for (size_t i = 0; i < process->worker_count; i++) {

@@ -1,4 +1,4 @@
-/* store_contract_closed.c - the transitions of locks that fail closed, and where the kinds meet. */
+/* contract_closed.c - the transitions of locks that fail closed, and where the kinds meet. */
 #include "support/store_contract.h"
 
 TEST(acquire_closed_takes_an_absent_lock)

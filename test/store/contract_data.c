@@ -1,4 +1,4 @@
-/* store_contract_data.c - what a holder leaves in its lock for others. */
+/* contract_data.c - what a holder leaves in its lock for others. */
 #include "support/store_contract.h"
 
 /* The lock's data, as others read them. */

@@ -1,4 +1,4 @@
-/* store_contract_forget.c - locks whose first token is the clock, and that go when they are not
+/* contract_forget.c - locks whose first token is the clock, and that go when they are not
  * used. */
 #include "support/store_contract.h"
 

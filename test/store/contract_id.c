@@ -1,4 +1,4 @@
-/* store_contract_id.c - ids of every type, owners, many requests at once, and waiting. */
+/* contract_id.c - ids of every type, owners, many requests at once, and waiting. */
 #include "support/store_contract.h"
 
 #include <pthread.h>

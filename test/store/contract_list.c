@@ -1,4 +1,4 @@
-/* store_contract_list.c - lists of locks, page by page. */
+/* contract_list.c - lists of locks, page by page. */
 #include "support/store_contract.h"
 
 #include "base/random.h"

@@ -1,4 +1,4 @@
-/* store_contract_open.c - the transitions of locks that fail open, both sides of each. */
+/* contract_open.c - the transitions of locks that fail open, both sides of each. */
 #include "support/store_contract.h"
 
 #include "base/random.h"

@@ -132,8 +132,6 @@ static bool takes_lock(int command, const struct flock *lock)
     return (command == F_SETLK || command == F_SETLKW) && lock->l_type != F_UNLCK;
 }
 
-/* A thread that waits for a lock may be cancelled anywhere (file/watch.c): in dlsym() it would keep
- * the linker's mutex for ever. */
 #define FCNTL(name)                                                                                \
     EXPORT int name(int fd, int command, ...)                                                      \
     {                                                                                              \
@@ -143,9 +141,6 @@ static bool takes_lock(int command, const struct flock *lock)
         va_start(arguments, command);                                                              \
         argument = va_arg(arguments, void *);                                                      \
         va_end(arguments);                                                                         \
-        if (command == F_OFD_SETLKW) {                                                             \
-            return (int)syscall(SYS_fcntl, fd, command, argument);                                 \
-        }                                                                                          \
         return takes_lock(command, argument) && strikes("fcntl")                                   \
                    ? -1                                                                            \
                    : REAL(name)(fd, command, argument);                                            \

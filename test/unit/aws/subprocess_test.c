@@ -1,4 +1,4 @@
-/* process_test.c - a command that is run for its output. */
+/* subprocess_test.c - a command that is run for its output. */
 #include "support/testing.h"
 
 #include <fcntl.h>

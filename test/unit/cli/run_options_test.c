@@ -1,4 +1,4 @@
-/* cli_settings_test.c - the command line of "ddblock run". */
+/* run_options_test.c - the command line of "ddblock run". */
 #include "support/testing.h"
 
 #include "conventions/options.h"
