@@ -14,8 +14,8 @@
 #include "output/message.h"
 #include "values/least.h"
 
-/* The deadline in the hold file is updated ten times per lease, so that it never lags far behind.
- * Each update also checks that the file still exists. */
+/* The deadline in the hold file is updated ten times per lease, within these bounds, so that it
+ * never lags far behind. Each update also checks that the file still exists. */
 enum { CHECKS_PER_LEASE = 10, CHECK_MS_MIN = 20, CHECK_MS_MAX = 1000 };
 
 /* Releases a lock whose hold file could not be created. Returns the exit status of the error. */
