@@ -162,8 +162,11 @@ function limitMs(row)
     return (row.waiter === "ours" || row.end === "release" ? 1 : 2) * row.leaseMs + NOISE_MS;
 }
 
-function expectLeaseWasOver(row, { last, stoodMs, wallMs })
+/* On a slow machine, our holder may have released its lock because the lease was about to end. It
+ * must be dead by now, so that all its messages have been read. */
+function expectLeaseWasOver(row, holder, { last, stoodMs, wallMs })
 {
+    assert.doesNotMatch(holder.lost(), /about to be lost/);
     const trusting = row.trust === "waiter" || row.trust === "both";
     if (trusting && last.lockAcquiredTimeUnixMs !== undefined)
     {
@@ -186,7 +189,7 @@ async function endOpen(row, lockAt, holder, waiter)
     }
     await holder.kill();
     const token = await within(row, waiter);
-    expectLeaseWasOver(row, await lockAt.following);
+    expectLeaseWasOver(row, holder, await lockAt.following);
     return token;
 }
 
@@ -226,7 +229,8 @@ async function play(row, where, t)
     if (waiter.has)
     {
         assertPromise(!row.closed && await waiter.held > 1, "two have the lock");
-        expectLeaseWasOver(row, await following);
+        await holder.kill?.();
+        expectLeaseWasOver(row, holder, await following);
         assert.fail("the holder did not renew its lock for a whole lease");
     }
     assert.equal(holder.lost(), "");

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Callable
 
 import pytest
-from support import PATIENCE, Python, break_lock, eventually, tool
+from support import BROKEN_PROMISE, PATIENCE, Python, break_lock, eventually, tool
 
 import ddblock
 from ddblock import Store
@@ -69,6 +69,7 @@ def test_threads_share_one_description(locks: Store) -> None:
 
     with ThreadPoolExecutor(4) as pool:
         list(pool.map(work, range(20)))
+    assert trace == sorted(2 * list(set(trace))), BROKEN_PROMISE
     assert trace == sorted(2 * list(range(1, 21)))
 
 
