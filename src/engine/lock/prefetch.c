@@ -47,16 +47,13 @@ static void note(const struct prefetch *prefetch, const struct event *event)
 {
     const struct record *record = &event->outcome->record;
     struct observation observation = {record->guid, record->token, event->now};
-    struct sighting *sighting;
 
     if (record->kind != RECORD_FAIL_OPEN || record_is_released(record)) {
         return;
     }
     (void)pthread_mutex_lock(&prefetch->engine->mutex);
-    sighting = sightings_add(&prefetch->engine->sightings, prefetch->ids[prefetch->next]);
-    if (sighting != NULL) {
-        observation_merge(&sighting->observation, &observation);
-    }
+    (void)sightings_watch(&prefetch->engine->sightings, prefetch->ids[prefetch->next],
+                          &observation);
     (void)pthread_mutex_unlock(&prefetch->engine->mutex);
 }
 

@@ -19,10 +19,32 @@ void sightings_before_step(struct lock_task *task, struct event *event)
 
 static void keep_observation(const struct lock_task *task)
 {
-    struct sighting *sighting = sightings_add(&task->lock->engine->sightings, task->task.id);
+    (void)sightings_watch(&task->lock->engine->sightings, task->task.id,
+                          &task->machine.observation);
+}
 
-    if (sighting != NULL) {
-        observation_merge(&sighting->observation, &task->machine.observation);
+/* Stops watching the lock that was acquired, and the busy slots that it passed on its way. A slot
+ * stays watched if it has not been renewed since an earlier acquisition saw it. */
+static void unwatch_acquired(const struct lock_task *task)
+{
+    struct sightings *sightings = &task->lock->engine->sightings;
+
+    for (uint32_t i = 0; i < task->task.limit; i++) {
+        const struct lock_id *id = task->task.limit > 1 ? task->lock->slots->ids[i] : task->task.id;
+        struct sighting *sighting = sightings_find(sightings, id);
+        bool is_old;
+
+        if (sighting == NULL) {
+            continue;
+        }
+        is_old = instant_before(sighting->observation.since, task->machine.began);
+        if (id == task->task.id && is_old) {
+            /* We hold the lock now, so the observation of an earlier holder is out of date. */
+            sighting->observation = (struct observation){0};
+        }
+        if (id == task->task.id || !is_old) {
+            sightings_unwatch(sightings, sighting);
+        }
     }
 }
 
@@ -49,11 +71,7 @@ void sightings_after_step(struct lock_task *task, enum notice notice, struct ins
     if (notice == NOTICE_NOT_ACQUIRED && machine->observing) {
         keep_observation(task);
     } else if (notice == NOTICE_ACQUIRED) {
-        sighting = sightings_find(sightings, task->task.id);
-        if (sighting != NULL && instant_before(sighting->observation.since, machine->began)) {
-            /* We hold the lock now, so the observation of an earlier holder is out of date. */
-            sighting->observation = (struct observation){0};
-        }
+        unwatch_acquired(task);
     } else if (notice == NOTICE_RELEASED && machine->config.kind == DDBLOCK_FAIL_OPEN) {
         sighting = sightings_add(sightings, task->task.name);
         if (sighting != NULL) {

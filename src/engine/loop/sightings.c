@@ -6,14 +6,40 @@
 #include <string.h>
 
 /* The most locks that are remembered. This is more than a program normally uses, and takes about 5
- * MiB. Beyond it all sightings are discarded, so at worst a waiter observes a dead holder for
- * another lease, or this process fails once to let others go first. */
-enum { LOCKS_MAX = 16384 };
+ * MiB. Beyond it the oldest sighting that is not watched is discarded, so at worst this process
+ * fails once to let others go first. Only half may be watched, to leave space for the others. */
+enum { LOCKS_MAX = 16384, WATCHED_MAX = LOCKS_MAX / 2 };
 
 struct sighting_node {
     struct sighting sighting; /* must be the first member */
     struct lock_id *id;
+    struct sighting_list *list;
+    struct sighting_node *older;
+    struct sighting_node *newer;
 };
+
+static void leave_list(struct sighting_node *lock)
+{
+    struct sighting_list *list = lock->list;
+
+    *(lock->older != NULL ? &lock->older->newer : &list->oldest) = lock->newer;
+    *(lock->newer != NULL ? &lock->newer->older : &list->newest) = lock->older;
+    list->count--;
+}
+
+/* Makes the lock the newest of the list. */
+static void move_to(struct sighting_list *list, struct sighting_node *lock)
+{
+    if (lock->list != NULL) {
+        leave_list(lock);
+    }
+    lock->list = list;
+    lock->older = list->newest;
+    lock->newer = NULL;
+    *(list->newest != NULL ? &list->newest->newer : &list->oldest) = lock;
+    list->newest = lock;
+    list->count++;
+}
 
 static int compare(const void *a, const void *b)
 {
@@ -50,16 +76,43 @@ struct sighting *sightings_add(struct sightings *sightings, const struct lock_id
     if (lock == NULL) {
         return NULL;
     }
-    if (sightings->count == LOCKS_MAX) {
-        sightings_finish(sightings);
+    if (sightings->watched.count + sightings->others.count == LOCKS_MAX) {
+        struct sighting_node *oldest = sightings->others.oldest;
+
+        leave_list(oldest);
+        (void)tdelete(oldest, &sightings->tree, compare);
+        destroy(oldest);
     }
     lock->id = lock_id_copy(id);
     if (lock->id == NULL || tsearch(lock, &sightings->tree, compare) == NULL) {
         destroy(lock);
         return NULL;
     }
-    sightings->count++;
+    move_to(&sightings->others, lock);
     return &lock->sighting;
+}
+
+struct sighting *sightings_watch(struct sightings *sightings, const struct lock_id *id,
+                                 const struct observation *observation)
+{
+    struct sighting *sighting = sightings_add(sightings, id);
+
+    if (sighting == NULL) {
+        return NULL;
+    }
+    observation_merge(&sighting->observation, observation);
+    if (sighting->observation.token != 0) {
+        move_to(&sightings->watched, (struct sighting_node *)sighting);
+    }
+    if (sightings->watched.count > WATCHED_MAX) {
+        move_to(&sightings->others, sightings->watched.oldest);
+    }
+    return sighting;
+}
+
+void sightings_unwatch(struct sightings *sightings, struct sighting *sighting)
+{
+    move_to(&sightings->others, (struct sighting_node *)sighting);
 }
 
 void sightings_finish(struct sightings *sightings)

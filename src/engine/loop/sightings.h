@@ -16,18 +16,33 @@ struct sighting {
     struct turn turn;
 };
 
-/* Starts zeroed. The engine's mutex guards it and its entries. */
-struct sightings {
-    void *tree; /* a tsearch(3) tree, ordered by lock id */
+struct sighting_list {
+    struct sighting_node *oldest;
+    struct sighting_node *newest;
     size_t count;
 };
 
+/* Starts zeroed. The engine's mutex guards it and its entries. */
+struct sightings {
+    void *tree;                   /* a tsearch(3) tree, ordered by lock id */
+    struct sighting_list watched; /* locks that we have not got, and whose holders may be dead */
+    struct sighting_list others;
+};
+
 /* Returns the lock's sighting, or NULL if there is none. The result is valid until the next
- * sightings_add. */
+ * sightings_add or sightings_watch. */
 struct sighting *sightings_find(const struct sightings *sightings, const struct lock_id *id);
 
 /* Like sightings_find, but adds a missing entry. Returns NULL if there is no memory. */
 struct sighting *sightings_add(struct sightings *sightings, const struct lock_id *id);
+
+/* Like sightings_add, but also saves an observation. The lock is then watched: only other watched
+ * locks can push it out. */
+struct sighting *sightings_watch(struct sightings *sightings, const struct lock_id *id,
+                                 const struct observation *observation);
+
+/* Lets any lock push this one out again, once it has become the oldest. */
+void sightings_unwatch(struct sightings *sightings, struct sighting *sighting);
 
 void sightings_finish(struct sightings *sightings);
 

@@ -167,12 +167,9 @@ ddblock_status sighting_text_import(struct engine *engine, const ddblock_id *id,
     status = lock_id_create(id, &own, error);
     if (status == DDBLOCK_OK) {
         (void)pthread_mutex_lock(&engine->mutex);
-        sighting = sightings_add(&engine->sightings, own);
-        if (sighting != NULL) {
-            observation_merge(&sighting->observation, &other.observation);
-            if (other.turn.token > sighting->turn.token) {
-                sighting->turn = other.turn;
-            }
+        sighting = sightings_watch(&engine->sightings, own, &other.observation);
+        if (sighting != NULL && other.turn.token > sighting->turn.token) {
+            sighting->turn = other.turn;
         }
         (void)pthread_mutex_unlock(&engine->mutex);
         lock_id_destroy(own);
