@@ -108,6 +108,17 @@ bool machine_may_overtake(const struct machine *machine, const struct machine *f
            machine->params.by_time && !all_taken;
 }
 
+ddblock_status machine_outage(const struct machine *machine)
+{
+    if (machine->contacted) {
+        return DDBLOCK_OK;
+    }
+    if (machine->giving_back && !machine->cancelled) {
+        return machine->result;
+    }
+    return machine->persisting ? machine->last_failure : DDBLOCK_OK;
+}
+
 /* Cancels an acquisition: at once if it is waiting, or at the reply if a request is pending. */
 static void cancel(const struct step *step)
 {
@@ -159,7 +170,10 @@ static void tick(const struct step *step)
     switch (step->machine->state) {
     case STATE_WAIT_LISTED:
         if (!instant_before(step->event->now, step->machine->resume_at)) {
-            acquire_give_up(step, DDBLOCK_NOT_ACQUIRED);
+            ddblock_status outage = step->event->outage;
+
+            step->machine->never_first = true;
+            acquire_give_up(step, outage != DDBLOCK_OK ? outage : DDBLOCK_NOT_ACQUIRED);
         }
         break;
     case STATE_WAITING:

@@ -155,6 +155,7 @@ struct machine {
     bool contacted;  /* the store has answered once */
     bool persisting; /* without keep_trying, the acquisition would have failed by now */
     bool cancelled;
+    bool never_first; /* it timed out in the wait list, without sending a request */
 
     /* With a limit above 1. */
     uint8_t slot;      /* the slot that is requested or held: 1 … params.slots */
@@ -249,7 +250,8 @@ struct event {
     /* Until this time, other processes go first (turn.h). It is read only in an EVENT_ACQUIRE that
      * has an observation. */
     struct instant others_turn_until;
-    const struct record *holder;       /* WAIT_LIST: the lock's holder; NULL if unknown */
+    const struct record *holder; /* WAIT_LIST: the lock's holder; NULL if unknown */
+    ddblock_status outage;       /* TICK in a wait list: machine_outage of its first machine */
     const struct writer_terms *writer; /* NULL unless this is one slot of a writer */
 };
 
@@ -307,6 +309,11 @@ bool machine_is_out_of_the_way(const struct machine *machine);
  * slot once instead of giving up. Trying is pointless if the head of that list (the argument
  * "first") has found all slots taken. */
 bool machine_may_overtake(const struct machine *machine, const struct machine *first);
+
+/* Returns the acquisition's failure if it has used up its tries without any answer from the store,
+ * and otherwise DDBLOCK_OK. Acquisitions that time out behind it in the wait list fail likewise. A
+ * single failure does not count, or each isolated fault would fail all of them. */
+ddblock_status machine_outage(const struct machine *machine);
 
 /* Returns how many waiters were ahead of a fair acquisition in the item that it saw last. */
 size_t queue_ahead(const struct machine *machine);

@@ -2,12 +2,33 @@
 
 from __future__ import annotations
 
+import os
 import time
+from concurrent.futures import ThreadPoolExecutor
+from typing import Callable
 
 import pytest
-from support import PATIENCE
+from support import PATIENCE, ROOT, Program, until
 
 import ddblock
+
+
+class Proxy:
+    """test/support/fault-proxy.js, in front of the emulator."""
+
+    def __init__(self, start: Callable[..., Program]) -> None:
+        emulator = os.environ["DDBLOCK_TEST_DYNAMODB_ENDPOINT"]
+        self._program = start("node", f"{ROOT}/test/support/fault-proxy.js", emulator)
+        self.endpoint = f"http://127.0.0.1:{self._program.line()}"
+
+    def ask(self, command: str) -> str:
+        print(command, file=self._program.stdin, flush=True)
+        return self._program.line()
+
+
+@pytest.fixture
+def proxy(start: Callable[..., Program]) -> Proxy:
+    return Proxy(start)
 
 
 def test_a_skip_warns_of_a_dead_holder(table: str, caplog: pytest.LogCaptureFixture) -> None:
@@ -20,3 +41,27 @@ def test_a_skip_warns_of_a_dead_holder(table: str, caplog: pytest.LogCaptureFixt
     skips = [each for each in caplog.records if each.getMessage().startswith("skipped")]
     assert [each.levelname for each in skips] == ["WARNING"] * 2
     assert "looks dead: set take_over_wait=" in skips[0].getMessage()
+
+
+def test_a_call_behind_an_outage_gets_its_error(table: str, proxy: Proxy) -> None:
+    with ThreadPoolExecutor() as pool, ddblock.dynamodb(table, endpoint=proxy.endpoint) as locks:
+        proxy.ask("on * 1+ refuse 503")
+        first = pool.submit(locks.lock("a").acquire)
+        until(lambda: int(proxy.ask("faults")) > 4)
+        with pytest.raises(ddblock.Error, match="503") as raised:
+            locks.lock("a").try_acquire()
+        assert raised.value.status == "UNAVAILABLE"
+        proxy.ask("clear")
+        first.result(PATIENCE).release()
+
+
+def test_a_single_failure_is_not_passed_on(table: str, proxy: Proxy) -> None:
+    with ThreadPoolExecutor() as pool, ddblock.dynamodb(table, endpoint=proxy.endpoint) as locks:
+        proxy.ask("on * 1 refuse 500")
+        proxy.ask("on * 2+ stall")
+        first = pool.submit(locks.lock("a").acquire)
+        until(lambda: int(proxy.ask("faults")) > 1)
+        with pytest.raises(ddblock.NotAcquired, match="asked; another call of this client was"):
+            locks.lock("a", timeout=0).acquire()
+        proxy.ask("clear")
+        first.result(PATIENCE).release()

@@ -85,6 +85,21 @@ static struct record holder_in_wait_list(struct lock_task *task)
     return instant_before(machine_deadline(first), clock_now()) ? first->seen : holder;
 }
 
+/* Returns machine_outage of the wait list's first task, and copies that task's message. With the
+ * mutex held. */
+static ddblock_status outage_in_wait_list(struct lock_task *task)
+{
+    const struct lock_task *first = (const struct lock_task *)wait_lists_first(
+        &task->lock->engine->loop.wait_lists, &task->task);
+    ddblock_status outage = machine_outage(&first->machine);
+
+    if (outage != DDBLOCK_OK && first->failure != NULL) {
+        free(task->failure);
+        task->failure = strdup(first->failure);
+    }
+    return outage;
+}
+
 static struct effects step(struct task *base, const struct event *event)
 {
     struct lock_task *task = (struct lock_task *)base;
@@ -109,6 +124,9 @@ static struct effects step(struct task *base, const struct event *event)
     if (lock->exclusive != NULL) {
         writer = exclusive_terms(task, own.now);
         own.writer = &writer;
+    }
+    if (event->kind == EVENT_TICK && task->machine.state == STATE_WAIT_LISTED) {
+        own.outage = outage_in_wait_list(task);
     }
     sightings_before_step(task, &own);
     effects = machine_step(&task->machine, &own);

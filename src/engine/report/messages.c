@@ -120,6 +120,19 @@ static void explain_not_free(ddblock_error *error, const struct machine *machine
     }
 }
 
+/* Explains a timeout in the wait list. The acquisition has not asked the store, so the lock is
+ * called busy only if the call ahead held it or had seen a holder. */
+static void explain_never_first(ddblock_error *error, const struct machine *machine)
+{
+    ddblock_error seen = {.message = "the time ran out before the store was asked"};
+
+    if (record_is_held(&machine->seen) || machine->seen.kind == RECORD_STRANGER) {
+        explain_not_free(&seen, machine, NULL);
+    }
+    (void)status_set(error, DDBLOCK_NOT_ACQUIRED, "%s; another call of this client was ahead",
+                     seen.message);
+}
+
 /* If the holder looks dead, adds the advice to set take_over_wait_ms. Without that option, a
  * process that tries only once does not watch the lock for a whole lease, and so never takes it
  * over. */
@@ -174,6 +187,10 @@ void explain_not_acquired(ddblock_error *error, ddblock_status status,
 
     switch (status) {
     case DDBLOCK_NOT_ACQUIRED:
+        if (machine->never_first) {
+            explain_never_first(error, machine);
+            break;
+        }
         explain_not_free(error, machine, data);
         if (machine->failures > 0) {
             add_failure(error,
