@@ -84,8 +84,9 @@ inline constexpr milliseconds forever{DDBLOCK_FOREVER};
 class error : public std::system_error
 {
   public:
-    explicit error(const ddblock_error &from)
-        : std::system_error(make_error_code(from.status)), sentence_(from.message)
+    explicit error(const ddblock_error &from, bool may_retry = true)
+        : std::system_error(make_error_code(from.status)), sentence_(from.message),
+          may_retry_(may_retry)
     {
     }
 
@@ -99,14 +100,19 @@ class error : public std::system_error
         return static_cast<ddblock_status>(code().value());
     }
 
-    /* Returns what a caller can do about the error. */
+    /* Returns what a caller can do about the error. A failed release is never DDBLOCK_CLASS_RETRY,
+     * because the work has run.
+     */
     ddblock_class status_class() const noexcept
     {
-        return ddblock_status_class(status());
+        ddblock_class usual = ddblock_status_class(status());
+
+        return usual == DDBLOCK_CLASS_RETRY && !may_retry_ ? DDBLOCK_CLASS_STOP : usual;
     }
 
   private:
     std::runtime_error sentence_; /* unlike std::string, it can be copied without throwing */
+    bool may_retry_;
 };
 
 namespace detail
@@ -126,6 +132,21 @@ template <typename Call> void check(Call &&call)
 template <typename Call> void check(Call &&call, std::error_code &code)
 {
     code = call(static_cast<ddblock_error *>(nullptr));
+}
+
+/* Like check, for a release. */
+template <typename Call> void check_release(Call &&call)
+{
+    ddblock_error failure{};
+
+    if (call(&failure) != DDBLOCK_OK) {
+        throw error(failure, false);
+    }
+}
+
+template <typename Call> void check_release(Call &&call, std::error_code &code)
+{
+    check(call, code);
 }
 
 template <auto Function> struct deleter {
@@ -1112,7 +1133,7 @@ class lock
     {
         ddblock_lock *handle = std::exchange(handle_, nullptr);
 
-        detail::check([&](auto *e) { return ddblock_release(handle, e); });
+        detail::check_release([&](auto *e) { return ddblock_release(handle, e); });
     }
 
     void release(std::error_code &code) noexcept
@@ -1125,7 +1146,7 @@ class lock
     {
         ddblock_lock *handle = std::exchange(handle_, nullptr);
 
-        detail::check([&](auto *e) { return ddblock_release_done(handle, e); }, code...);
+        detail::check_release([&](auto *e) { return ddblock_release_done(handle, e); }, code...);
     }
 
     /* Returns the current state. That of an empty lock is DDBLOCK_STATE_RELEASED. */

@@ -163,6 +163,18 @@ class Lock extends EventEmitter
     }
 }
 
+/* Changes the error of a failed release so that a retry loop does not repeat the work. The error may come from the
+ * program's own client, so it may be frozen, or not be an object. */
+function afterWork(failure)
+{
+    if (typeof failure === "object")
+    {
+        Reflect.set(failure, "retryable", false);
+        Reflect.set(failure, "message", `${failure.message}; the work has run, so do not repeat it`);
+    }
+    return failure;
+}
+
 /* Releases the lock, and throws if it was lost or the release fails. It does not throw if the program has already
  * released the lock itself, because that call reported the outcome. */
 async function endScope(lock, isDone)
@@ -174,7 +186,7 @@ async function endScope(lock, isDone)
 
     if (error && !wasLetGo)
     {
-        throw error;
+        throw error.status === "LOST" ? error : afterWork(error);
     }
 }
 

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Literal, TypeVar
 
 from . import _native as native
-from ._errors import Error, InvalidArgument
+from ._errors import Error, InvalidArgument, LockLost
 from ._futex import Steps
 from ._handle import ENDED, OVER, Handle
 from ._info import RESULTS, LockInfo
@@ -53,6 +53,8 @@ class Acquired:
             yield from self._releasing(done=self._handles[0].is_job and not failed)
         except Error as error:
             if not failed:
+                if not isinstance(error, LockLost):
+                    error.args = (f"{error}; the work has run, so do not repeat it",)
                 raise
             logger.info("while another exception was being raised: %s", error)
 
@@ -125,6 +127,7 @@ class Acquired:
         finally:
             errors = [handle.free() for handle in self._handles]
         for error in filter(None, errors):
+            error.retryable = False  # a retry would repeat the work, and not the release
             raise error
 
 

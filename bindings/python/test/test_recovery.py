@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import os
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -65,3 +66,29 @@ def test_a_single_failure_is_not_passed_on(table: str, proxy: Proxy) -> None:
             locks.lock("a", timeout=0).acquire()
         proxy.ask("clear")
         first.result(PATIENCE).release()
+
+
+@pytest.mark.parametrize("form", ["group", "decorator", "async"])
+def test_finished_work_is_not_retryable(table: str, proxy: Proxy, form: str) -> None:
+    def work() -> None:
+        proxy.ask("on * 1+ refuse 400")
+
+    async def work_async() -> None:
+        work()
+
+    with ddblock.dynamodb(table, endpoint=proxy.endpoint, lease=4) as locks:
+
+        def in_group() -> None:
+            with locks.lock_all(["a", "b"]):
+                work()
+
+        forms: dict[str, Callable[[], None]] = {
+            "group": in_group,
+            "decorator": locks.lock("a", skip=True)(work),
+            "async": lambda: asyncio.run(locks.lock("a")(work_async)()),
+        }
+        with pytest.raises(ddblock.Error, match="the work has run") as raised:
+            forms[form]()
+    # The last try is in doubt if the lease ends before its reply.
+    assert raised.value.status in ("THROTTLED", "IN_DOUBT")
+    assert not raised.value.retryable
