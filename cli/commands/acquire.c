@@ -144,6 +144,12 @@ static ddblock_status complete(struct acquire *acquire, ddblock_error *error)
     if (status != DDBLOCK_OK) {
         return status;
     }
+    /* A 0 in the environment or the configuration is meant for "run" under cron. Here it would let
+     * a script continue without the lock. */
+    if (acquire->lock_options.conflict_status == EXIT_DONE &&
+        options_source("conflict-exit-code") != OPTIONS_FROM_LINE) {
+        acquire->lock_options.conflict_status = EXIT_NOT_ACQUIRED;
+    }
     if (acquire->hold_file == NULL || acquire->hold_file[0] == '\0') {
         return usage_error(error, "which hold file? Give --hold-file PATH");
     }

@@ -165,8 +165,12 @@ static int report(const struct pause *pause)
                          duration_text(duration, pause->pausing.for_ms));
         } else if (exit_from_status(result->status) == EXIT_STORE) {
             /* A write without a reply may have been carried out. */
-            say_event(MESSAGE_ERROR, "%s: the pause is not confirmed: %s", pause->slots[i].shown,
-                      result->message);
+            say_event(
+                MESSAGE_ERROR, "%s: %s: %s", pause->slots[i].shown,
+                pause->pausing.was_paused[i]
+                    ? "the extension is not confirmed, so the pause ends at the old or the new time"
+                    : "the pause is not confirmed",
+                result->message);
         } else {
             (void)fail_for(pause->slots[i].shown, result);
         }

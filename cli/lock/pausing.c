@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/status.h"
 #include "conventions/owner.h"
+#include "conventions/pause.h"
 
 /* A pause sets its own poll period. The default is a fraction of the lease, and a pause's lease is
  * so long that we would miss a short gap between two runs. */
@@ -98,6 +99,16 @@ static void renew_slots(struct pass *pass, struct instant then)
     }
 }
 
+static bool has_seen_pause(ddblock_lock *lock)
+{
+    ddblock_info holder = {0};
+
+    return ddblock_lock_holder(lock, &holder) == DDBLOCK_OK &&
+           pause_classify(holder.owner, holder.lease_duration_ms, holder.acquired_time_unix_ms,
+                          clock_wall_ms())
+                   .state == PAUSE_RUNNING;
+}
+
 /* Waits for one slot, and keeps the others paused meanwhile. */
 static void wait_for_slot(struct pass *pass, uint32_t slot)
 {
@@ -114,6 +125,7 @@ static void wait_for_slot(struct pass *pass, uint32_t slot)
         renew_slots(pass, instant_add(clock_now(), duration_from_ms(pausing->for_ms * 2 / 3)));
     }
     pausing->waits(pausing->user, slot, NULL);
+    pausing->was_paused[slot] = has_seen_pause(lock);
     if (result->status != DDBLOCK_OK) {
         (void)ddblock_release(lock, NULL);
         pass->slots[slot] = NULL;

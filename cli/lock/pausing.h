@@ -6,6 +6,7 @@
 #define LOCK_PAUSING_H
 
 #include <ddblock/ddblock.h>
+#include <stdbool.h>
 
 /* Slots are counted from 0 here. */
 struct pausing {
@@ -26,6 +27,7 @@ struct pausing {
     void *user;
 
     ddblock_error results[DDBLOCK_LIMIT_MAX]; /* status DDBLOCK_OK: the slot is paused for for_ms */
+    bool was_paused[DDBLOCK_LIMIT_MAX];       /* the slot has failed, but had an earlier pause */
 };
 
 /* Opens a client whose leases are pauses of for_ms. The other settings come from options. */

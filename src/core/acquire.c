@@ -293,6 +293,20 @@ void acquire_give_up(const struct step *step, ddblock_status status)
 {
     struct machine *machine = step->machine;
 
+    /* One of our writes may have replaced a dead holder. Once we release the lock, the next holder
+     * finds no sign of that death, so we have to report it. */
+    if (guid_set_has_take_over(&machine->mine)) {
+        machine->origin = DDBLOCK_ORIGIN_TAKEN_OVER;
+        machine->origin_in_doubt = true;
+    }
+    if (machine->config.is_pause && machine->seen_is_pause) {
+        /* A write in doubt may have replaced the earlier pause, so a release would end both. And it
+         * is the store that has failed us: a pause never keeps another one out. */
+        machine->mine.count = 0;
+        if (status == DDBLOCK_NOT_ACQUIRED && machine->failures > 0) {
+            status = machine->last_failure;
+        }
+    }
     machine->result = status;
     if (machine->mine.count == 0 && may_leave_queue(machine)) {
         machine->giving_back = true;
@@ -304,11 +318,6 @@ void acquire_give_up(const struct step *step, ddblock_status status)
         step->effects->status = status;
         machine_move(machine, STATE_ENDED);
         return;
-    }
-    /* One of our writes may have replaced a dead holder. Once we release the lock, the next holder
-     * finds no sign of that death, so we have to report it. */
-    if (guid_set_has_take_over(&machine->mine)) {
-        machine->origin = DDBLOCK_ORIGIN_TAKEN_OVER;
     }
     machine->giving_back = true;
     machine->failures = 0;

@@ -201,6 +201,7 @@ struct machine {
     bool succeeded; /* the release records that the run succeeded */
     bool release_in_doubt;
     bool giving_back;      /* the release cleans up after an acquisition that was given up */
+    bool origin_in_doubt;  /* that acquisition does not know whether its take-over was applied */
     ddblock_status result; /* the result of that acquisition */
     uint32_t sweeps;       /* deletes sent so far; the delay between them grows */
 

@@ -120,7 +120,11 @@ static void courtesy_reply(const struct step *step)
     bool answered = outcome->kind == OUTCOME_APPLIED || outcome->kind == OUTCOME_REFUSED;
     bool again = outcome->kind == OUTCOME_IN_DOUBT || status_is_retryable(outcome->status);
 
-    if (outcome->kind == OUTCOME_REFUSED && machine->failures == 0 && machine->token == 0) {
+    if (outcome->kind == OUTCOME_APPLIED) {
+        machine->origin_in_doubt = false;
+    } else if (outcome->kind == OUTCOME_REFUSED && machine->token == 0 &&
+               (machine->failures == 0 ||
+                record_is_observed(&outcome->record, &machine->observation))) {
         /* None of our writes acquired the lock, so we have not replaced a dead holder and must not
          * report a take-over. */
         machine->origin = DDBLOCK_ORIGIN_NONE;

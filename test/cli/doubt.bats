@@ -259,3 +259,13 @@ run_is_reported() {
     run -0 ddblock run --lease 60s --once-per 1h "$LOCK" -- echo second
     [[ $output != *second* ]]
 }
+
+@test "an extension whose reply is lost keeps the pause, and says that it is not confirmed" {
+    ddblock pause --create --for 1h "$LOCK"
+    proxy on UpdateItem 1+ swallow-reply match :seen
+    run -69 ddblock pause --for 2h --wait 0 "$LOCK"
+    [[ $output == *'the extension is not confirmed'* ]]
+    proxy clear
+    run -75 ddblock run -n "$LOCK" -- true
+    [[ $output == *paused* ]]
+}

@@ -273,6 +273,15 @@ is_json_log() {
     [[ $output == *"the lock is held by"* && $output != *[0-9]$ && ! -e hold ]]
 }
 
+@test "acquire takes a conflict's status of 0 only from its command line" {
+    local nested=("$DDBLOCK" run --file locks.db lock -- "$DDBLOCK" acquire -n --hold-file hold --file locks.db lock)
+    cd "$BATS_TEST_TMPDIR"
+    echo 'conflict-exit-code = 0' >config
+    DDBLOCK_CONFIG=$PWD/config run -75 "${nested[@]}"
+    DDBLOCK_CONFLICT_EXIT_CODE=0 run -75 "${nested[@]}"
+    DDBLOCK_CONFLICT_EXIT_CODE=9 run -9 "${nested[@]}"
+}
+
 # As the crontab, the CI job or the unit of systemd has it.
 @test "a long wait is reported without a terminal, but not with --quiet" {
     start_holder --owner alice

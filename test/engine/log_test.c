@@ -10,6 +10,7 @@ static ddblock_lock *_Atomic watched;
 static int64_t remaining_ms;
 static atomic_bool lost;
 static atomic_bool released;
+static atomic_bool left_to_expire;
 static char note[512];
 static char fallen[512];
 static atomic_int given_up;
@@ -32,6 +33,9 @@ static void on_log(void *user, ddblock_log_level level, const char *message)
     if (level == DDBLOCK_LOG_WARNING &&
         strstr(message, "a was taken over from test, ") == message) {
         given_up++;
+    }
+    if (strcmp(message, "lock: left to expire") == 0) {
+        left_to_expire = true;
     }
     if (strstr(message, ": released") != NULL) {
         released = true;
@@ -135,6 +139,15 @@ TEST_WITH(a_limit_makes_no_tokens_fall, set_up, tear_down)
     assert_string_equal(fallen, "");
     assert_int_equal(ddblock_release(first, NULL), DDBLOCK_OK);
     ddblock_client_close(client);
+}
+
+TEST_WITH(a_lock_that_is_left_to_expire_is_not_called_handed_over, set_up, tear_down)
+{
+    struct fixture *f = *state;
+
+    f->client = open_client(f->store, DDBLOCK_FAIL_OPEN, 30000, DDBLOCK_AUTO);
+    assert_int_equal(ddblock_lock_let_expire(acquire_lock(f->client, &f->id), NULL), DDBLOCK_OK);
+    assert_true(left_to_expire);
 }
 
 /* Leaves "a" to a dead holder, and gives another lock to a live one. */

@@ -107,7 +107,7 @@ class Actor
         await (this.language === "tool" ? this.#until(() => this.#closed) : this.#said("lost"));
     }
 
-    /* Gives an order, and waits for the end with that status. */
+    /* Gives an order, and waits for the end with that status. Except in the tool, "A|B" accepts either. */
     async finish(order = "release", status = "OK")
     {
         await this.held();
@@ -149,8 +149,11 @@ class Actor
         }
         const [, name, retryable, ...words] = this.#line("end").split(" ");
 
-        assert.equal(name, status, this.#story());
-        assert.equal(retryable === "1", CLASSES[status] === "RETRY", `retryable: ${this.#story()}`);
+        assert.ok(status.split("|").includes(name), `not ${status}: ${this.#story()}`);
+        /* C has only the status, and no error of its own for a release. */
+        const hasWorked = this.hasHeld && this.language !== "C";
+
+        assert.equal(retryable === "1", CLASSES[name] === "RETRY" && !hasWorked, `retryable: ${this.#story()}`);
         return words.join(" ");
     }
 

@@ -5,6 +5,7 @@ const assert = require("assert");
 
 const { defaultOf } = require("./manual.js");
 const { scenario } = require("./stage.js");
+const { errorReply } = require("../support/tap");
 
 /* For a holder that dies: long enough to report that it has the lock on a busy machine. */
 const MORTAL = { lease: 3000, heartbeat: 500 };
@@ -104,3 +105,18 @@ scenario("a wait without end outlasts a table that is unreachable at first", { s
     await stage.start(language, options).finish();
     assert.ok(failures < 0);
 });
+
+scenario("a failed release does not invite repeating the work", { stores: ["table"], languages: ["C++", "Python", "Node.js"] },
+    async (stage, language) =>
+    {
+        let isThrottled = false;
+        const proxy = await stage.through((operation, parameters, send) =>
+            (isThrottled ? errorReply("ThrottlingException") : send(parameters)));
+        const holder = await stage.holder(language, { ...proxy, lease: 6000 });
+
+        isThrottled = true;
+        /* The last try is in doubt if the lease ends before its reply. */
+        const message = await holder.finish("release", "THROTTLED|IN_DOUBT");
+
+        assert.match(message, language === "C++" ? /be released/ : /the work has run/);
+    });

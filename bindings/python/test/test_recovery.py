@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Callable
 
 import pytest
-from support import PATIENCE, ROOT, Program, until
+from support import PATIENCE, ROOT, Program, eventually
 
 import ddblock
 
@@ -48,7 +48,7 @@ def test_a_call_behind_an_outage_gets_its_error(table: str, proxy: Proxy) -> Non
     with ThreadPoolExecutor() as pool, ddblock.dynamodb(table, endpoint=proxy.endpoint) as locks:
         proxy.ask("on * 1+ refuse 503")
         first = pool.submit(locks.lock("a").acquire)
-        until(lambda: int(proxy.ask("faults")) > 4)
+        eventually(lambda: int(proxy.ask("faults")) > 4)
         with pytest.raises(ddblock.Error, match="503") as raised:
             locks.lock("a").try_acquire()
         assert raised.value.status == "UNAVAILABLE"
@@ -61,7 +61,7 @@ def test_a_single_failure_is_not_passed_on(table: str, proxy: Proxy) -> None:
         proxy.ask("on * 1 refuse 500")
         proxy.ask("on * 2+ stall")
         first = pool.submit(locks.lock("a").acquire)
-        until(lambda: int(proxy.ask("faults")) > 1)
+        eventually(lambda: int(proxy.ask("faults")) > 1)
         with pytest.raises(ddblock.NotAcquired, match="asked; another call of this client was"):
             locks.lock("a", timeout=0).acquire()
         proxy.ask("clear")

@@ -38,7 +38,8 @@ struct ddblock_lock {
     bool ready;                  /* it is in the client's list of locks with events */
     bool overdue;                /* the release has timed out */
     bool awaited;                /* client_release_all is waiting for this lock's release */
-    bool detached;               /* the program has released the handle; see lock_free */
+    bool expiring; /* it is left to expire, not exported; unchanged after POST_EXPORT */
+    bool detached; /* the program has released the handle; see lock_free */
     struct ddblock_lock *ready_previous;
     struct ddblock_lock *ready_next;
     struct ddblock_lock *previous_lock; /* in the list of all locks of the client */

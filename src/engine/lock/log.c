@@ -79,7 +79,8 @@ void lock_log_notice(const struct lock_task *task, const struct effects *effects
         }
         break;
     case NOTICE_EXPORTED:
-        engine_log(engine, DDBLOCK_LOG_INFO, LOG_TOPIC_GENERAL, "%s: handed over", name);
+        engine_log(engine, DDBLOCK_LOG_INFO, LOG_TOPIC_GENERAL, "%s: %s", name,
+                   task->lock->expiring ? "left to expire" : "handed over");
         break;
     case NOTICE_NONE:
         engine_log(engine, DDBLOCK_LOG_WARNING, LOG_TOPIC_TROUBLE, "%s: %s; still trying", name,
@@ -101,9 +102,9 @@ void lock_log_given_up(const struct lock_task *task, const struct seen *dead)
     (void)text_escape(who, sizeof(who), bytes_from_string(owner));
     if (!owner_is_pause(owner)) {
         engine_log(task->lock->engine, DDBLOCK_LOG_WARNING, LOG_TOPIC_HAZARD,
-                   "%s was taken over from %s, who had not released it, but the acquisition was "
+                   "%s %s taken over from %s, who had not released it, but the acquisition was "
                    "given up; what it guards may need repair",
-                   name, who);
+                   name, task->machine.origin_in_doubt ? "may have been" : "was", who);
     }
 }
 

@@ -19,13 +19,14 @@ static bool is_held(const struct lock_view *view)
 }
 
 /* Stops the lock's heartbeats without releasing it, and waits until they have stopped. */
-static ddblock_status stop_renewing(struct ddblock_lock *lock, ddblock_error *error)
+static ddblock_status stop_renewing(struct ddblock_lock *lock, bool expiring, ddblock_error *error)
 {
     const struct lock_view *view = lock->view;
     bool stopped = false;
 
     (void)pthread_mutex_lock(&lock->engine->mutex);
     if (view_is_held(view)) {
+        lock->expiring = expiring;
         lock_post(lock, POST_EXPORT);
         while (!(view->exported && view->ended) && (view->exported || is_held(view))) {
             (void)call_wait(lock->engine, &lock->calls, INSTANT_NEVER);
@@ -49,7 +50,7 @@ static void free_handle(struct ddblock_lock *lock)
 
 ddblock_status lock_let_expire(struct ddblock_lock *lock, ddblock_error *error)
 {
-    ddblock_status status = stop_renewing(lock, error);
+    ddblock_status status = stop_renewing(lock, true, error);
 
     if (status == DDBLOCK_OK) {
         free_handle(lock);
@@ -80,7 +81,7 @@ ddblock_status lock_export(struct ddblock_lock *lock, char *ret_text, size_t siz
     if (!export_text_reserve(&text)) {
         return status_set(error, DDBLOCK_NO_MEMORY, "no memory for the text of a lock");
     }
-    status = stop_renewing(lock, error);
+    status = stop_renewing(lock, false, error);
     if (status == DDBLOCK_OK) {
         exported = machine_export(&lock->tasks[0].machine);
         lock_job_export(&lock->tasks[0], &exported);

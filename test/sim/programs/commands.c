@@ -107,7 +107,7 @@ static void pause_found_dead(void *user, uint32_t slot)
 {
     struct host *host = user;
 
-    judge_death_found(host, item_in(&host->command, slot));
+    judge_death_found(host, item_in(&host->command, slot), true);
 }
 
 /* Time must pass even for a program that was killed, since it runs on until its wait is over. */

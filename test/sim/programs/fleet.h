@@ -128,7 +128,7 @@ void judge_event(struct fleet *fleet, const struct history_event *event);
 void judge_request(struct host *host, const struct message *message);
 void judge_answer(struct host *host, ddblock_status status);
 void judge_work(struct host *host);
-void judge_death_found(struct host *host, uint32_t item);
+void judge_death_found(struct host *host, uint32_t item, bool certain);
 void judge_end(struct host *host);
 void judge_paused(struct host *host, uint32_t item);
 void judge_raised(struct host *host, uint32_t item, uint64_t above);

@@ -130,9 +130,9 @@ static void read_log(void *user, ddblock_log_level level, const char *line)
     for (uint32_t item = 0; item < TABLES && level == DDBLOCK_LOG_WARNING; item++) {
         size_t size = strlen(item_names[item]);
 
-        if (strncmp(line, item_names[item], size) == 0 &&
-            strncmp(line + size, " was taken over ", 16) == 0) {
-            judge_death_found(user, item);
+        if (strncmp(line, item_names[item], size) == 0 && line[size] == ' ' &&
+            strstr(line, " taken over from ") != NULL) {
+            judge_death_found(user, item, strstr(line, " may have been ") == NULL);
         }
     }
 }

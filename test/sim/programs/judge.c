@@ -269,11 +269,13 @@ void judge_work(struct host *host)
     }
 }
 
-void judge_death_found(struct host *host, uint32_t item)
+void judge_death_found(struct host *host, uint32_t item, bool certain)
 {
     host_note(host, "warns that the holder of %s died", item_names[item]);
     require(host, host->command.took[item].may_report, 11,
             "a program is warned of a death, but no holder has died");
+    require(host, !certain || host->command.took[item].token != 0, 11,
+            "a program says that it took a lock over, but none of its writes was applied");
     host->command.took[item].reported = true;
     host->fleet->world->coverage.counts[COUNTER_DEATHS_TOLD]++;
 }
