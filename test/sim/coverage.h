@@ -60,6 +60,7 @@
     X(PAUSES_FIRST, "releases after which a pause had to go before a queue")                       \
     X(RESUMED, "slots resumed")                                                                    \
     X(RAISED, "tokens raised")                                                                     \
+    X(RECOVERED, "jobs that resumed by a take-over after the faults")                              \
     X(DEATHS_TOLD, "deaths reported to a program")
 
 enum counter {

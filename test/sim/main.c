@@ -22,6 +22,7 @@ static const char *promise_text(int promise)
         "promise 9, in order, is broken",
         "promise 10, pauses hold, is broken",
         "promise 11, deaths are reported, is broken",
+        "promise 12, work resumes, is broken",
     };
 
     return texts[promise];

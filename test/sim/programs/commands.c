@@ -3,6 +3,7 @@
 
 #include "base/clock.h"
 #include "conventions/owner.h"
+#include "ddblock_scheduled.h"
 #include "lock/pausing.h"
 #include "sim/programs/fleet.h"
 #include "sim/programs/threads.h"
@@ -70,6 +71,22 @@ static ddblock_status acquire_group(struct host *host, ddblock_client *client,
     return status;
 }
 
+static ddblock_status acquire_as_tool(const struct command *command, ddblock_client *client,
+                                      ddblock_lock *ret_locks[LOCKS])
+{
+    static const struct job_schedule none;
+    ddblock_id ids[LOCKS] = {ddblock_id_string(item_names[0]),
+                             ddblock_id_string(item_names[ITEMS_MAX])};
+    ddblock_group *group = NULL;
+    ddblock_status status = scheduled_group_start(client, ids, command->lock_count,
+                                                  &command->options, &none, 0, &group, NULL);
+
+    assert(status == DDBLOCK_OK && command->lock == 0);
+    status = ddblock_group_wait(group, DDBLOCK_FOREVER, NULL);
+    ddblock_group_close(group, status == DDBLOCK_OK ? ret_locks : NULL);
+    return status;
+}
+
 static void run(struct host *host, ddblock_store *store)
 {
     const struct command *command = &host->command;
@@ -80,9 +97,13 @@ static void run(struct host *host, ddblock_store *store)
     ddblock_status status = ddblock_client_open(store, &options, &client, NULL);
 
     assert(status == DDBLOCK_OK);
-    status = command->lock_count > 1
-                 ? acquire_group(host, client, locks)
-                 : ddblock_acquire(client, &id, &command->options, &locks[command->lock], NULL);
+    if (command->as_tool) {
+        status = acquire_as_tool(command, client, locks);
+    } else if (command->lock_count > 1) {
+        status = acquire_group(host, client, locks);
+    } else {
+        status = ddblock_acquire(client, &id, &command->options, &locks[command->lock], NULL);
+    }
     judge_answer(host, status);
     if (status == DDBLOCK_OK) {
         work(host, locks);
@@ -300,6 +321,59 @@ void *commands_run_last(void *user)
         }
     }
     execute(host);
+    host->busy = false;
+    return NULL;
+}
+
+/* The job is "ddblock run" with any options for sharing, or a scheduled job of a program. It has no
+ * period, so it is never skipped as done. */
+struct command commands_choose_job(struct host *host)
+{
+    struct command job = {.kind = COMMAND_RUN, .lock_count = 1};
+    ddblock_acquire_options *options = &job.options;
+    struct rng *rng = &host->rng;
+
+    ddblock_acquire_options_init(options);
+    options->wait_ms = rng_chance(rng, 800) ? 0 : rng_between(rng, 1, 1000);
+    job.as_tool = rng_chance(rng, 800);
+    if (job.as_tool) {
+        options->keep_trying = 1;
+        options->limit = host->fleet->limit;
+        options->exclusive = options->limit > 1 && rng_chance(rng, 500);
+        job.lock_count = rng_chance(rng, 200) ? LOCKS : 1;
+    } else {
+        options->every_ms = FLEET_DAY_MS;
+    }
+    options->fair = (options->limit == 1 || options->exclusive) && rng_chance(rng, 500);
+    return job;
+}
+
+/* Each start opens a new store, and so remembers nothing. During the faults some starts wait, and
+ * some are readers, so that their deaths leave a queue behind, and slots of different ages. */
+void *commands_run_job(void *user)
+{
+    struct host *host = user;
+    const struct fleet *fleet = host->fleet;
+    const struct recovery *recovery = &fleet->recovery;
+    struct command *command = &host->command;
+
+    while (recovery->first_command == 0) {
+        *command = recovery->job;
+        command->hold_ms = rng_between(&host->rng, 0, 3 * fleet->world->lease_ms);
+        if (rng_chance(&host->rng, 500)) {
+            command->options.wait_ms = DDBLOCK_FOREVER;
+        }
+        if (command->options.exclusive && rng_chance(&host->rng, 500)) {
+            command->options.exclusive = command->options.fair = 0;
+        }
+        execute(host);
+        host_sleep(host, rng_between(&host->rng, 0, fleet->world->lease_ms / 2));
+    }
+    while (!recovery->has_run && (host->actor == 0 || recovery->by_all_hosts)) {
+        *command = recovery->job;
+        execute(host);
+        host_sleep(host, recovery->interval_ms);
+    }
     host->busy = false;
     return NULL;
 }

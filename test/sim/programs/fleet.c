@@ -16,6 +16,9 @@ enum {
 
 enum { TICK_MS = 500 };
 
+/* One seed in so many checks recovery. */
+enum { RECOVERY_SEEDS = 5 };
+
 static void sleep_ms(const struct fleet *fleet, int64_t ms)
 {
     threads_wait(fleet, fleet->world->now_ns + ms * MS_NS);
@@ -78,10 +81,11 @@ static void storm(struct fleet *fleet)
 static void await_programs(struct fleet *fleet)
 {
     struct world *world = fleet->world;
-    int64_t end_ns = world->now_ns + SETTLE_MS * MS_NS;
+    int64_t scale = 1 + (world->lease_ms - 1) / FLEET_LEASE_MS_MAX; /* for longer leases */
+    int64_t end_ns = world->now_ns + scale * SETTLE_MS * MS_NS;
 
     for (uint32_t i = 0; i < fleet->host_count; i++) {
-        end_ns += fleet->hosts[i].busy ? TURN_MS * MS_NS : 0;
+        end_ns += fleet->hosts[i].busy ? scale * TURN_MS * MS_NS : 0;
     }
     for (uint32_t i = 0; i < fleet->host_count; i++) {
         while (fleet->hosts[i].busy) {
@@ -89,7 +93,7 @@ static void await_programs(struct fleet *fleet)
                 judge_fail(fleet, 5, fleet->hosts[i].command.number,
                            "a program still waits long after the last fault");
             }
-            sleep_ms(fleet, TICK_MS);
+            sleep_ms(fleet, scale * TICK_MS);
         }
     }
 }
@@ -121,14 +125,61 @@ static void *direct(void *user)
     return NULL;
 }
 
+/* All hosts but the first start the job under faults, and in the end most of them die. */
+static void wreck_job(struct fleet *fleet)
+{
+    struct world *world = fleet->world;
+
+    for (uint32_t i = 1; i < fleet->host_count; i++) {
+        start(&fleet->hosts[i], commands_run_job);
+    }
+    for (int64_t ticks = rng_between(&world->rng, 1, 24); ticks > 0; ticks--) {
+        sleep_ms(fleet, world->lease_ms / 8);
+        for (uint32_t i = 1; i < fleet->host_count; i++) {
+            trouble(&fleet->hosts[i]);
+        }
+    }
+    for (uint32_t i = 1; i < fleet->host_count; i++) {
+        fleet->hosts[i].cut_off_until_ns = 0;
+        if (rng_chance(&world->rng, 900) && world->faults.enabled[FAULT_CRASH]) {
+            host_kill(&fleet->hosts[i]);
+        }
+    }
+    world->faults.lull = true;
+    world_tell(world, (struct history_event){.kind = HISTORY_CALM, .actor = NOBODY});
+}
+
+static void *direct_recovery(void *user)
+{
+    struct fleet *fleet = user;
+    struct world *world = fleet->world;
+    struct recovery *recovery = &fleet->recovery;
+
+    recovery->job = commands_choose_job(&fleet->hosts[0]);
+    recovery->interval_ms = rng_between(&world->rng, world->lease_ms / 8, 2 * world->lease_ms);
+    recovery->by_all_hosts = rng_chance(&world->rng, 500);
+    wreck_job(fleet);
+    recovery->first_command = world->acquisitions + 1;
+    recovery->calm_ns = world->now_ns;
+    start(&fleet->hosts[0], commands_run_job);
+    while (!recovery->has_run) {
+        judge_recovery(fleet);
+        sleep_ms(fleet, world->lease_ms / 8);
+    }
+    await_programs(fleet);
+    agenda_add(&world->agenda, world->now_ns, AGENDA_END, NOBODY, 0);
+    return NULL;
+}
+
 /* Each feature is absent from a third of the worlds, and rare or common in the others. */
 static uint32_t share(struct rng *rng, uint32_t most)
 {
     return rng_chance(rng, 333) ? 0 : (uint32_t)rng_between(rng, most / 4, most);
 }
 
-static void choose(struct fleet *fleet)
+static void choose(struct fleet *fleet, bool recovery)
 {
+    static const int64_t leases_s[] = {1, 10, 55, 61, 120, 600, 3600};
     struct world *world = fleet->world;
     struct rng *rng = &world->rng;
 
@@ -141,6 +192,11 @@ static void choose(struct fleet *fleet)
     }
     fleet->limit = (uint32_t)rng_between(rng, 1, ITEMS_MAX);
     fleet->faultless = rng_chance(rng, 250);
+    if (recovery) {
+        world->lease_ms =
+            1000 * leases_s[rng_between(rng, 0, sizeof(leases_s) / sizeof(leases_s[0]) - 1)];
+        fleet->faultless = false;
+    }
     fleet->skew_ms = fault_rules(&world->faults, FAULT_WALL) ? 2 * world->lease_ms : 0;
     fleet->kinds[COMMAND_PAUSE] = 50 + share(rng, 400);
     fleet->kinds[COMMAND_RESUME] = share(rng, 150);
@@ -176,15 +232,16 @@ static void set_up(struct fleet *fleet, uint32_t actor)
 void fleet_begin(struct world *world)
 {
     struct fleet *fleet = memory_got(calloc(1, sizeof(*fleet)));
+    bool recovery = world->options.seed % RECOVERY_SEEDS == RECOVERY_SEEDS - 1;
 
     world->fleet = fleet;
     fleet->world = world;
     fleet->director.agenda = &world->agenda;
     fleet->director.clock.world_ns = &world->now_ns;
-    choose(fleet);
+    choose(fleet, recovery);
     for (uint32_t i = 0; i < fleet->host_count; i++) {
         set_up(fleet, i);
     }
     threads_reset();
-    threads_start(&fleet->director, direct, fleet);
+    threads_start(&fleet->director, recovery ? direct_recovery : direct, fleet);
 }

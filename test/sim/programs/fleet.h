@@ -13,7 +13,7 @@
 /* Two locks of up to three slots. The item of a slot is ITEMS_MAX * lock + slot, both from 0. */
 enum { LOCKS = TABLES / ITEMS_MAX };
 
-/* The longest lease, work and pause. */
+/* The longest lease, work and pause, except in a world that checks recovery. */
 enum { FLEET_LEASE_MS_MAX = 4000, FLEET_HOLD_MS_MAX = 6000 };
 
 enum { FLEET_DAY_MS = 24 * 3600 * 1000 };
@@ -31,7 +31,8 @@ struct command {
     ddblock_acquire_options options; /* a pause has wait_ms and limit */
     int64_t hold_ms;                 /* of the work or the pause */
     bool must_succeed;
-    bool killed; /* its process has died; it only runs on to free its memory */
+    bool as_tool; /* it acquires through the tool's private function */
+    bool killed;  /* its process has died; it only runs on to free its memory */
     int64_t started_ns;
 
     ddblock_lock *working[LOCKS]; /* the locks under which it works now */
@@ -79,10 +80,21 @@ struct judged_item {
     uint64_t pause_tokens[PAUSES_KEPT]; /* of the last pauses, newest first */
     uint32_t holder;                    /* the command whose write began the present token */
     uint64_t floor;                     /* the next token must be higher */
-    int64_t done_number;                /* the highest that the item has had */
-    int64_t queued_ns; /* since when this holder has had a queue behind it; 0: it has none */
+    int64_t paused_until_ms; /* if a pause has replaced a pause: the earlier of their ends */
+    int64_t done_number;     /* the highest that the item has had */
+    int64_t queued_ns;       /* since when this holder has had a queue behind it; 0: it has none */
     bool pause_passed; /* the token has changed while the number of a pause was in the queue */
     bool reserved;     /* it was released while a pause had had time to go first in the queue */
+};
+
+/* A world that checks recovery has one job, which its hosts start again and again. */
+struct recovery {
+    struct command job;
+    int64_t interval_ms;    /* from the end of a start to the host's next one */
+    bool by_all_hosts;      /* after the faults; otherwise only the first host starts the job */
+    uint32_t first_command; /* the first that begins after the faults; 0: they have not stopped */
+    int64_t calm_ns; /* when they stopped, or an earlier command last wrote, if that is later */
+    bool has_run;    /* a command that began after the faults has got the lock */
 };
 
 struct fleet {
@@ -99,6 +111,7 @@ struct fleet {
     uint32_t kinds[COMMAND_KINDS];
     uint32_t fair, groups, writers, jobs, patient;
 
+    struct recovery recovery;
     struct judged_item items[TABLES];
 };
 
@@ -119,9 +132,14 @@ void host_note(const struct host *host, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
 /* commands.c: the threads of a host. The first runs random commands while the fleet is open, the
- * second one that asks for a lock that nobody else wants. */
+ * second one that asks for a lock that nobody else wants, and the third the job of fleet.recovery.
+ */
 void *commands_run_many(void *user);
 void *commands_run_last(void *user);
+void *commands_run_job(void *user);
+
+/* Draws the job of fleet.recovery. */
+struct command commands_choose_job(struct host *host);
 
 /* judge.c */
 void judge_event(struct fleet *fleet, const struct history_event *event);
@@ -132,6 +150,7 @@ void judge_death_found(struct host *host, uint32_t item, bool certain);
 void judge_end(struct host *host);
 void judge_paused(struct host *host, uint32_t item);
 void judge_raised(struct host *host, uint32_t item, uint64_t above);
+void judge_recovery(struct fleet *fleet);
 void judge_fail(struct fleet *fleet, int promise, uint32_t command, const char *what);
 
 /* True if the item has a holder, dead or alive, that is not a pause. */

@@ -12,6 +12,9 @@
 /* Over a pause, clocks that run at different rates differ by less than this. */
 enum { DRIFT_MS_MAX = 10 };
 
+/* The bound of promise 12. Its seconds are for giving way to dead waiters, and for polling. */
+enum { RECOVERY_LEASES = 3, RECOVERY_MS = 20000 };
+
 void judge_fail(struct fleet *fleet, int promise, uint32_t command, const char *what)
 {
     struct world *world = fleet->world;
@@ -92,19 +95,30 @@ static void note_taken(struct host *host, const struct history_event *event)
     host->fleet->world->coverage.counts[COUNTER_PAUSES_REPLACED] += is_pause(&item->record);
 }
 
+/* No host's wall clock is beyond this. */
+static int64_t latest_wall_ms(const struct fleet *fleet, const struct history_event *event)
+{
+    return (WALL_START_NS + event->at_ns) / MS_NS + fleet->skew_ms + DRIFT_MS_MAX;
+}
+
+/* Returns 0 if the item is not a pause. */
+static int64_t pause_end_ms(const struct record *record)
+{
+    return is_pause(record) ? record->acquired_time_unix_ms + record->lease_ms : 0;
+}
+
 static void judge_acquisition(struct fleet *fleet, const struct history_event *event,
                               const struct record *now)
 {
     struct judged_item *item = &fleet->items[event->item];
     struct host *host = &fleet->hosts[event->actor];
-    int64_t wall_ms = (WALL_START_NS + event->at_ns) / MS_NS + fleet->skew_ms + DRIFT_MS_MAX;
+    int64_t end_ms = pause_end_ms(&item->record);
 
     if (now->token <= item->floor) {
         judge_fail(fleet, 1, event->acquisition,
                    "a token is not above all earlier ones, and above what it was raised to");
     }
-    if (is_pause(&item->record) && !is_pause(now) &&
-        wall_ms < item->record.acquired_time_unix_ms + item->record.lease_ms) {
+    if (!is_pause(now) && latest_wall_ms(fleet, event) < end_ms) {
         judge_fail(fleet, 10, event->acquisition, "a run gets a lock that is paused");
     }
     if (host->command.number == event->acquisition) {
@@ -115,6 +129,7 @@ static void judge_acquisition(struct fleet *fleet, const struct history_event *e
                 (PAUSES_KEPT - 1) * sizeof(item->pause_tokens[0]));
         item->pause_tokens[0] = now->token;
     }
+    item->paused_until_ms = end_ms < pause_end_ms(now) ? end_ms : pause_end_ms(now);
     item->floor = now->token;
     item->holder = event->acquisition;
 }
@@ -186,6 +201,12 @@ void judge_event(struct fleet *fleet, const struct history_event *event)
     }
     if (event->write == WRITE_FORGET || now->runs.done_number > item->done_number) {
         item->done_number = now->runs.done_number;
+    }
+    if (event->write == WRITE_RELEASE && latest_wall_ms(fleet, event) < item->paused_until_ms) {
+        judge_fail(fleet, 10, event->acquisition, "a failed extension ends a pause");
+    }
+    if (event->acquisition < fleet->recovery.first_command) {
+        fleet->recovery.calm_ns = event->at_ns;
     }
     follow_queue(fleet, event, now);
     item->record = *now;
@@ -260,8 +281,30 @@ static void judge_lock(struct host *host, uint32_t number, ddblock_lock *lock)
     host->fleet->world->coverage.counts[COUNTER_DEATHS_TOLD] += told;
 }
 
+void judge_recovery(struct fleet *fleet)
+{
+    const struct recovery *recovery = &fleet->recovery;
+    int64_t leases =
+        RECOVERY_LEASES + (recovery->job.options.limit > 1 ? recovery->job.lock_count - 1 : 0);
+    int64_t most_ms =
+        leases * fleet->world->lease_ms + RECOVERY_MS + recovery->interval_ms + fleet->skew_ms;
+
+    if (fleet->world->now_ns > recovery->calm_ns + most_ms * MS_NS) {
+        judge_fail(fleet, 12, 0, "a job is started again and again, but does not run in time");
+    }
+}
+
 void judge_work(struct host *host)
 {
+    struct recovery *recovery = &host->fleet->recovery;
+
+    if (recovery->first_command != 0 && host->command.number >= recovery->first_command &&
+        !recovery->has_run) {
+        judge_recovery(host->fleet);
+        recovery->has_run = true;
+        host->fleet->world->coverage.counts[COUNTER_RECOVERED] +=
+            ddblock_lock_origin(host->command.working[0], NULL) == DDBLOCK_ORIGIN_TAKEN_OVER;
+    }
     for (uint32_t i = 0; i < LOCKS; i++) {
         if (host->command.working[i] != NULL) {
             judge_lock(host, i, host->command.working[i]);
