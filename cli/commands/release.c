@@ -1,5 +1,6 @@
 /* release.c - ddblock release: releases the lock that "ddblock acquire" has taken. */
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "commands/commands.h"
@@ -46,6 +47,22 @@ static int lost(struct hold_file *file, const char *why)
     return EXIT_LOST;
 }
 
+/* Reports a lease that cannot be judged or released here, because its deadline belongs to another
+ * clock. */
+static int not_from_here(struct hold_file *file)
+{
+    char lease[DURATION_TEXT_SIZE];
+
+    say_event(
+        MESSAGE_LOST,
+        "%s is not released: it was acquired on another machine, before a reboot or in another "
+        "time namespace. It may stay locked until nothing has renewed it for its lease of %s; "
+        "\"ddblock show\" tells, and \"ddblock break\" frees it",
+        file->location.shown, duration_text(lease, file->client.lease_duration_ms));
+    hold_file_remove(file);
+    return EXIT_LOST;
+}
+
 /* Releases the lock, using the exported lock that is stored in the hold file. */
 static int release_exported(struct hold_file *file)
 {
@@ -68,6 +85,7 @@ static int release_exported(struct hold_file *file)
 static int conclude(struct hold_file *file, bool overrun)
 {
     char cause[HOLD_CAUSE_SIZE];
+    char boot[BOOT_TEXT_SIZE];
     char left[DURATION_TEXT_SIZE];
     char why[DURATION_TEXT_SIZE + 128];
     int64_t lease_ms = hold_file_lease_ms(file);
@@ -91,7 +109,8 @@ static int conclude(struct hold_file *file, bool overrun)
         return EXIT_STORE;
     }
     if (lease_ms == 0) {
-        return lost(file, "its lease has ended");
+        return strcmp(boot_text(boot), file->boot) == 0 ? lost(file, "its lease has ended")
+                                                        : not_from_here(file);
     }
     if (file->export[0] == '\0') {
         (void)snprintf(why, sizeof(why),

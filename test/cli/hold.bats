@@ -306,6 +306,7 @@ teardown() {
     sed -i 's/^boot = ..../boot = 0000/' "$HOLD"
     status_is 76
     run -76 "$DDBLOCK" release --hold-file "$HOLD"
+    [[ $output == *'is not released'*'another machine'*'lease of 1 h'* ]]
 
     run -0 acquire --fail-closed "$LOCK.closed"
     sed -i 's/^boot = ..../boot = 0000/' "$HOLD"
