@@ -11,6 +11,9 @@ enum { REPLY_MS_MIN = 1000, URGENT_REPLY_MS_MIN = 100 };
  * five seconds for which closing a store waits. */
 enum { FIRST_RELEASE_REPLY_MS_MAX = 2000 };
 
+/* An acquisition's requests end at most this long after its timeout: see wait_ms in lock.h. */
+enum { OVERTIME_MS_MAX = 10000 };
+
 static struct instant part_of_lease_until(const struct step *step, int64_t parts)
 {
     int64_t wait_ms = step->machine->config.lease_ms / parts;
@@ -64,17 +67,19 @@ static struct instant patient_until(const struct step *step, enum request_kind k
 {
     const struct machine *machine = step->machine;
     struct instant now = step->event->now;
+    struct instant until = instant_add(now, duration_from_ms(PATIENT_MS));
     struct instant end = INSTANT_NEVER;
 
+    if (machine->state < STATE_HELD) {
+        return instant_min(until,
+                           instant_add(machine->timeout_at, duration_from_ms(OVERTIME_MS_MAX)));
+    }
     if (machine->state == STATE_RENEWING || machine->state == STATE_CHECKING) {
         end = machine->at_risk ? now : hold_renewal_end(machine);
     } else if (machine->state == STATE_RELEASING || machine->state == STATE_CONFIRMING) {
         end = kind == REQUEST_LEAVE ? now : machine->release_until;
     }
-    if (duration_to_ms(instant_until(now, end)) / 2 < PATIENT_MS) {
-        return (struct instant){0};
-    }
-    return instant_add(now, duration_from_ms(PATIENT_MS));
+    return duration_to_ms(instant_until(now, end)) / 2 >= PATIENT_MS ? until : (struct instant){0};
 }
 
 /* Returns the value for request.waiter_limit, which asks the backend to wake this waiter early. It
