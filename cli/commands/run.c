@@ -1,5 +1,6 @@
 /* run.c - ddblock run: runs a command while holding a lock. */
 #include <errno.h>
+#include <poll.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
@@ -170,6 +171,25 @@ static struct run_result release(struct run *run, struct run_result result)
     return (struct run_result){RUN_LOST, EXIT_LOST};
 }
 
+/* Slow connecting may have used up so much of a short lease that the job could not start. The first
+ * heartbeat is then under way on the open connection, so this waits a moment for its reply. */
+static void await_heartbeats(const struct run *run, const struct kill_times *kill_times)
+{
+    enum { WAIT_MS_MAX = 1000, CHECK_MS = 10 };
+    int waited_ms = 0;
+
+    for (size_t i = 0; i < run->group.count; i++) {
+        for (; waited_ms < WAIT_MS_MAX; waited_ms += CHECK_MS) {
+            int64_t left_ms = ddblock_lock_remaining_ms(run->group.locks[i].lock);
+
+            if (left_ms <= 0 || kill_times_action(kill_times, left_ms) == KILL_ACTION_NOTHING) {
+                break;
+            }
+            (void)poll(NULL, 0, CHECK_MS);
+        }
+    }
+}
+
 /* Runs the command under the lock. */
 static struct run_result run_command(struct run *run)
 {
@@ -206,6 +226,7 @@ static struct run_result run_command(struct run *run)
     }
     kill_times_init(&options.config.kill_times, run_options->lock_options.client.lease_duration_ms,
                     run_options->on_lost == ON_LOST_KILL ? 0 : run_options->grace_ms);
+    await_heartbeats(run, &options.config.kill_times);
     if (run->group.count > 1) {
         events->other_fd = ddblock_client_event_fd(run->session->client);
     }

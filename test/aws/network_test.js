@@ -68,7 +68,8 @@ function promisedMs(lease)
     return page.match(new RegExp(`^\\| ${lease},.* ([\\d.]+) s \\|$`, "m"))[1] * 1000 - 200;
 }
 
-/* "faults" are there from the start. "later" begin under the job, which then runs for a whole lease, or for "seconds". */
+/* "faults" are there from the start. "later" begin under the job, which then runs for a whole lease, or for "seconds".
+ * "replies" says how many the fronts must have sent, by HTTP status. */
 const CONDITIONS = {
     "the promised outage, with a lease of a minute": { lease: 60, later: { outageMs: promisedMs("1 min") } },
     "the address moves, and the first name server dies": { lease: 60, faults: { nameServers: 2 }, later: { ...MOVED, ...FIRST_DEAD } },
@@ -80,11 +81,13 @@ const CONDITIONS = {
     "the connection closes, and lookups fail": { later: { connections: "closed", ...NO_NAMES } },
     "the address moves": { later: MOVED },
     "one of two addresses dies": { faults: BOTH, later: { oldDead: true } },
-    "the server answers 500, and its name moves": { later: { oldErrors: Infinity, fronts: ["new"] }, errorsMax: 2 },
+    "the server answers 500, and its name moves": { later: { oldErrors: Infinity, fronts: ["new"] }, replies: { 500: 2 } },
     "the server answers 500 for a while, and lookups fail": { lease: 20, later: { oldErrors: 4, ...NO_NAMES } },
     "replies get slow": { later: { replyMs: 1500 } },
     "the promised outage, with the default lease": { later: { outageMs: promisedMs("10 s") } },
-    "handshakes get slow before a fail-closed release": { flags: "--fail-closed", later: { connections: "closed", handshakeMs: 2200 }, seconds: 0 },
+    "handshakes get slow before a fail-closed release": {
+        flags: "--fail-closed", later: { connections: "closed", handshakeMs: 2200 }, seconds: 0, replies: { 200: 2 }
+    },
     "a container is stopped in an outage": { lease: 60, later: { down: true }, seconds: 0, stopped: true, status: 143 },
 
     "a healthy network": { flags: "--no-wait" },
@@ -93,8 +96,8 @@ const CONDITIONS = {
     "a dead first name server": { faults: FIRST_DEAD },
     "a dead first name server, without waiting": { flags: "--no-wait", faults: FIRST_DEAD },
     "a dead first name server, with a lease that is over by then": { lease: 4, faults: FIRST_DEAD },
-    "a dead first name server, with a lease that is nearly over by then": { lease: 6, faults: FIRST_DEAD, later: {} },
-    "a dead first name server, fail-closed": { flags: "--fail-closed", faults: FIRST_DEAD },
+    "a dead first name server, with a lease that is nearly over by then": { lease: 7, faults: FIRST_DEAD, later: {} },
+    "a dead first name server, fail-closed": { flags: "--fail-closed --wait 60s", faults: FIRST_DEAD },
     "a dead first name server, for a list": { command: `list --table ${TABLE}`, faults: FIRST_DEAD },
     "a dead first name server, for a new table": { command: `table create ${TABLE}-2`, faults: FIRST_DEAD },
     "a lost lookup": { flags: "--no-wait", faults: { lostLookups: 1 } },
@@ -159,7 +162,10 @@ async function play(network, condition)
 
     assert.equal(status, condition.status ?? 0, story);
     assert.match(output, condition.says ?? /^/, story);
-    assert.ok(network.events.filter(event => event.endsWith(": 500")).length <= (condition.errorsMax ?? Infinity), story);
+    for (const [code, count] of Object.entries(condition.replies ?? {}))
+    {
+        assert.equal(network.events.filter(event => event.endsWith(`: ${code}`)).length, count, story);
+    }
 }
 
 function whyNot()

@@ -145,6 +145,8 @@ class BadNetwork
         return start("unshare", ["--mount", "sh", "-c", 'mount --bind resolv.conf /etc/resolv.conf && exec "$@"', "sh", ...words], {
             cwd: this.directory,
             stdio: "pipe",
+            timeout: 120 * 1000,
+            killSignal: "SIGKILL",
             env: {
                 HOME: this.directory,
                 AWS_CA_BUNDLE: this.pemFile,
