@@ -82,7 +82,6 @@ interrupt_script() {
 @test "^C ends a bash script" { with_both interrupt_script bash ./worker ended; }
 @test "^C ends an sh script" { with_both interrupt_script sh ./worker ended; }
 @test "^C ends a script with a pipeline" { with_both interrupt_script bash './worker | cat' ended; }
-@test "^C ends a script whose command exits with 130" { with_both interrupt_script bash './worker "exit 130" INT' ended; }
 
 interrupt_loop() {
     start 'for host in one two; do ./locked ./worker; touch went-on; done'
@@ -192,6 +191,11 @@ hang_up() {
 @test "a script goes on if its command catches ^C and succeeds, as it would without a lock" {
     with flock interrupt_script bash './worker "exit 0" INT' ended
     with ddblock interrupt_script bash './worker "exit 0" INT' went-on
+}
+
+@test "a script goes on if its command catches ^C and exits with 130" {
+    with flock interrupt_script bash './worker "exit 130" INT' ended
+    with ddblock interrupt_script bash './worker "exit 130" INT' went-on
 }
 
 # kill_own_group STATUS: that of the calling script.

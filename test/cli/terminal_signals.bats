@@ -148,7 +148,15 @@ script_was_ended() {
     wait_for "is kept until the job has ended"
     run -75 ddblock run --no-wait "$LOCK" -- true
     touch end
-    script_was_ended
+    wait_until grep -qsx 130 next
+}
+
+@test "an exit with 130 after ^C is recorded as stopped, and the calling script goes on" {
+    start_script --every 1h "$LOCK" -- sh -c "'trap \"exit 130\" INT; ./worker'"
+    press C-c
+    wait_until grep -qsx 130 next
+    run -0 ddblock jobs --json "$LOCK"
+    [[ $output == *'"stopped"'* ]]
 }
 
 @test "^C through two runs ends the script, and spares the inner run's daemon" {

@@ -69,8 +69,10 @@ static void check(struct run *run)
     require(run, !run->has_daemon || (world->tree[DAEMON].alive && !world->tree[DAEMON].signalled),
             "a known daemon is left alone");
     if (world->over) {
-        require(run, run->had_ctrl_c || strstr(buffer_string(&world->trace), "INT caller") == NULL,
-                "the caller gets SIGINT only after ^C");
+        require(run,
+                (run->had_ctrl_c && world->event.end_signal == SIGINT) ||
+                    strstr(buffer_string(&world->trace), "INT caller") == NULL,
+                "the caller gets SIGINT only if the command died of ^C");
         require(run, !is_in_tree(run, COMMAND) && !(run->must_wait && members_live(run)),
                 "the lock is released only when the tree is gone");
         return;

@@ -184,9 +184,11 @@ void rules_follow_end(const struct rules_context *context)
     int obeyed = obeyed_signal(context);
     bool asked_to_end = obeyed != 0 && obeyed != SIGWINCH;
     bool unasked = signal != 0 ? signal != obeyed : !asked_to_end;
+    bool obeyed_ctrl_c = had_ctrl_c(context) && event->status == EXIT_SIGNAL + SIGINT;
 
-    context->rules->ended_by_ctrl_c = had_ctrl_c(context) && event->status == EXIT_SIGNAL + SIGINT;
-    if (signal != 0 || asked_to_end || context->rules->ended_by_ctrl_c) {
+    /* bash ends a script only if its command has died of SIGINT (bash(1), "Signals"). */
+    context->rules->ended_by_ctrl_c = obeyed_ctrl_c && signal == SIGINT;
+    if (signal != 0 || asked_to_end || obeyed_ctrl_c) {
         rules_note_end(context->rules, RUN_INTERRUPTED);
     }
     /* There is nothing to do if the tree has had a termination signal already, or is gone. */
