@@ -12,11 +12,12 @@
 #include "inspect/job_state.h"
 #include "output/message.h"
 #include "output/metrics_file.h"
+#include "values/least.h"
 
 /* A start is late if it comes more than this long after its scheduled time. */
 enum { ON_TIME_MS = 5 * 60 * 1000 };
 
-enum { REASON_SIZE = 512 };
+enum { REASON_SIZE = 768 };
 
 static const struct scheduled_run *run_of(const struct acquisition *acquisition)
 {
@@ -44,22 +45,26 @@ static char *change_text(char target[REASON_SIZE], const struct acquisition *acq
 {
     const struct job_schedule *own = &run_of(acquisition)->schedule;
 
-    (void)snprintf(target, REASON_SIZE,
-                   "its last run had the schedule \"%s\" (%s), not \"%s\" (%s)%s. A lock takes one "
-                   "schedule: check that every start has the same expression and time zone",
-                   found->expression, found->zone, own->expression, own->zone, consequence);
+    (void)snprintf(
+        target, REASON_SIZE,
+        "its last run had the schedule \"%s\" (%s), not \"%s\" (%s)%.300s. A lock takes one "
+        "schedule: check that every start has the same expression and time zone",
+        found->expression, found->zone, own->expression, own->zone, consequence);
     return target;
 }
 
-static void say_change_waits(const struct acquisition *acquisition,
-                             const struct job_schedule *found)
+/* Reports a late start that is skipped because the schedule was edited. */
+static void say_may_repeat(const struct acquisition *acquisition, const struct job_schedule *found,
+                           const char *why)
 {
+    char consequence[REASON_SIZE];
     char reason[REASON_SIZE];
 
-    say_not_run(acquisition, MESSAGE_WARNING,
-                change_text(reason, acquisition, found,
-                            ", and with --at-most-once a changed schedule begins with its next "
-                            "time"));
+    (void)snprintf(consequence, sizeof(consequence),
+                   ". This start is late, and %.100s, so --at-most-once skips it as a possible "
+                   "repeat; --again runs it anyway",
+                   why);
+    say_not_run(acquisition, MESSAGE_WARNING, change_text(reason, acquisition, found, consequence));
 }
 
 /* True if the run for this start's scheduled time is done. A later run overwrites the mark, so the
@@ -165,9 +170,11 @@ bool scheduled_report_busy(const struct acquisition *acquisition, const ddblock_
  * follows, so the read costs no extra request.
  *
  * After the schedule was edited, a run could repeat work that was done under the former schedule.
- * We cannot know when the edit happened, but two kinds of run cannot be such a repeat: a start that
- * is punctual, because its scheduled time came after the edit, and a run that is due at or after
- * the former schedule's next time. */
+ * We cannot know when the edit happened, but two kinds of run do not count as a repeat: a start
+ * that is punctual, because its scheduled time came after the edit, and a run that is due at least
+ * three quarters of a period after the last one, as with --once-per. The shorter of the two
+ * schedules' periods counts, because a skip stores nothing: with the longer one, a denser schedule
+ * would lose run after run. */
 enum scheduled_verdict scheduled_check(const struct acquisition *acquisition)
 {
     const ddblock_acquire_options *options = &acquisition->session->lock_options->acquire;
@@ -188,8 +195,10 @@ enum scheduled_verdict scheduled_check(const struct acquisition *acquisition)
         return SCHEDULED_ACQUIRE; /* a wrong clock must not block the job */
     }
     if (job_schedule_differs(&found, &run->schedule) &&
-        run->due_unix_ms < last.begun_unix_ms + job.period_ms) {
-        say_change_waits(acquisition, &found);
+        run->due_unix_ms <
+            last.begun_unix_ms + least(job.period_ms, options->gap_before_ms) / 4 * 3) {
+        say_may_repeat(acquisition, &found,
+                       "its time is less than three quarters of the shorter period after that run");
     } else if (schedule_is_own_mark(run, last.begun_unix_ms) ||
                (last.begun_unix_ms > run->due_unix_ms && last.begun_unix_ms <= clock_wall_ms())) {
         report_skip(acquisition, &last, &job, &found, "");
@@ -212,7 +221,7 @@ bool scheduled_may_run(const struct acquisition *acquisition, enum scheduled_ver
         return true;
     }
     if (verdict == SCHEDULED_UNKNOWN) {
-        say_change_waits(acquisition, &found);
+        say_may_repeat(acquisition, &found, "the time of that run could not be read");
         (void)ddblock_lock_set_result(acquisition->lock, DDBLOCK_RESULT_STOPPED, -1, NULL);
         return false;
     }

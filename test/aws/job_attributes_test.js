@@ -107,7 +107,7 @@ test("a changed schedule repeats no run of --at-most-once if the item cannot be 
     const { status, output } = await ddblock(`run ${MOVED} --at-most-once a -- echo ran`);
 
     assert.equal(status, 0);
-    assert.match(output, /^ddblock: .* begins with its next time.*\n$/);
+    assert.match(output, /^ddblock: .* could not be read, .* --again .*\n$/);
 });
 
 test("a signal during that read does not use up the attempt of --at-most-once", whenLate, async t =>

@@ -356,19 +356,35 @@ remembered() {
 
 edited() {
     SCHEDULE='0 3 1 * *' runs "01 03:00" "01 03:00" --at-most-once
-    for SCHEDULE in '0 2 1 * *' '0 4 15 * *' '0 4 * * *' '0 4 1 * *'; do
-        says "20 15:00" "*begins with its next time*" --at-most-once --quiet
+    for SCHEDULE in '0 2 1 * *' '0 4 15 * *' '0 4 1 * *'; do
+        says "20 15:00" "*three quarters*--again runs it anyway*time zone" --at-most-once --quiet
     done
     changes "2030-02-01 04:00" 2030-02-01T04:00:00+00:00 --at-most-once
     skips "2030-02-01 05:00" --at-most-once --quiet
-    # A late start makes up for the first time of a new schedule, once the old one's has come too.
+    # A late start makes up for the first time of a new schedule.
     SCHEDULE='0 5 1 * *' changes "2030-03-01 09:00" 2030-03-01T05:00:00+00:00 --at-most-once
     SCHEDULE='0 5 15 * *' changes "2030-03-15 05:00" 2030-03-15T05:00:00+00:00 --at-most-once
     SCHEDULE='0 6 15 * *' changes "2030-03-20 15:00" 2030-03-15T06:00:00+00:00 # at least once
 }
 
-@test "with --at-most-once, a changed schedule begins with its next time" {
+@test "with --at-most-once, a changed schedule does not repeat the last run" {
     on_both edited
+}
+
+always_late() {
+    SCHEDULE='0 4 1 * *' runs "01 04:17" "01 04:00" --at-most-once
+    SCHEDULE='0 3 1 * *' changes "2030-02-01 03:17" 2030-02-01T03:00:00+00:00 --at-most-once
+    # The new period is the shorter one, and three quarters of it are 18 hours.
+    SCHEDULE='59 20 * * *' says "2030-02-01 21:17" "*three quarters*" --at-most-once
+    SCHEDULE='0 21 * * *' changes "2030-02-01 21:17" 2030-02-01T21:00:00+00:00 --at-most-once
+    # Now the old one is.
+    SCHEDULE='59 14 2 * *' says "2030-02-02 15:17" "*three quarters*" --at-most-once
+    SCHEDULE='59 14 2 * *' changes "2030-02-02 15:18" 2030-02-02T14:59:00+00:00 --at-most-once --again
+    SCHEDULE='0 15 2 * *' changes "2030-02-02 15:19" 2030-02-02T15:00:00+00:00 --at-most-once
+}
+
+@test "a late start of a changed schedule runs from three quarters of the shorter period on" {
+    on_both always_late
 }
 
 stated_limit() {
