@@ -164,6 +164,17 @@ static ddblock_status parse_nickname(const char *flag, const char *const *words,
                        flag, escape_string(shown, sizeof(shown), words[0]));
 }
 
+/* Returns the nickname that the word would be with an @ before it, or NULL. */
+static const char *intended_nickname(const char *word)
+{
+    for (size_t i = 0; i < sizeof(NICKNAMES) / sizeof(NICKNAMES[0]); i++) {
+        if (strcasecmp(word, NICKNAMES[i].name + 1) == 0) {
+            return NICKNAMES[i].name;
+        }
+    }
+    return NULL;
+}
+
 /* True if the last word looks like "UTC" or "Europe/Berlin". */
 static bool ends_with_zone(const char *text)
 {
@@ -304,6 +315,9 @@ ddblock_status cron_expression_parse(const char *flag, const char *text,
         status = parse_nickname(flag, words, count, &expression, error);
     } else if (count == CRON_FIELDS) {
         status = parse_fields(flag, words, &expression, error);
+    } else if (count == 1 && intended_nickname(words[0]) != NULL) {
+        status = usage_error(error, "%s: write %s instead of \"%s\"", flag,
+                             intended_nickname(words[0]), words[0]);
     } else {
         status = refuse_count(flag, text, count, error);
     }

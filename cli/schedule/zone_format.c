@@ -80,10 +80,11 @@ static bool take(const char **at, char wanted)
     return found;
 }
 
+/* Leading zeros are allowed, as in UTC+0000. GMT+0800 is still out of range: it means 800 hours. */
 static bool take_number(const char **at, long low, long high)
 {
     size_t size = strspn(*at, "0123456789");
-    long number = size >= 1 && size <= 3 ? strtol(*at, NULL, 10) : -1;
+    long number = size > 0 ? strtol(*at, NULL, 10) : -1;
 
     *at += size;
     return number >= low && number <= high;

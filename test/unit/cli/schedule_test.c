@@ -115,6 +115,8 @@ TEST_WITH(a_zone_that_a_c_library_would_misread_is_refused, in_utc, NULL)
 {
     static const char *const rules[] = {
         "GMT+0800",
+        "GMT+0030",
+        "GMT+18446744073709551616",
         "GMT+24",
         "GMT+8:60",
         "GMT+8:",
@@ -211,6 +213,8 @@ TEST_WITH(the_zone_is_that_of_tz_unless_the_expression_has_one, in_utc, NULL)
     assert_string_equal(getenv("TZ"), ":America/New_York");
     assert_int_equal(setenv("TZ", "<+0330>-3:30", 1), 0);
     expect_due("0 3 * * *", SATURDAY, "2026-12-26T03:00:00+03:30");
+    assert_int_equal(setenv("TZ", "UTC+0000", 1), 0);
+    expect_due("0 3 * * *", SATURDAY, "2026-12-26T03:00:00+00:00");
     assert_int_equal(setenv("TZ", "Europe/Berlni", 1), 0);
     expect_refused("0 3 * * *", "TZ names the time zone \"Europe/Berlni\", which is unknown");
     assert_int_equal(setenv("TZ", ":CET-1CEST,M3.5.0,M10.5.0/3", 1), 0);
@@ -249,6 +253,8 @@ TEST_WITH(a_refusal_names_its_cause, in_utc, NULL)
     expect_refused("'0 3 * * *'", "quotes have become part of the value");
     expect_refused("“0", "quotes have become part of the value");
     expect_refused("CRON_TZ=\"UTC\" @daily", "quotes have become part of the value");
+    expect_refused("daily", "write @daily instead of \"daily\"");
+    expect_refused("CRON_TZ=UTC Weekly", "write @weekly instead");
     expect_refused("@reboot", "@reboot is not a time");
     expect_refused("@every 1h", "use --once-per");
     expect_refused("@daily 3", "nothing may follow @daily");
