@@ -229,17 +229,19 @@ static void wait_for_events(struct keeper *keeper, struct instant until)
     reap(keeper);
 }
 
-static const char *fate_text(const struct rules_config *config)
+static const char *fate_text(const struct rules_config *config, bool expires)
 {
-    if (config->tree_keeps_lock) {
+    if (config->tree_keeps_lock && expires) {
         return "the command is killed, and the lock is kept until the rest of the job has ended";
     }
-    if (config->on_lost == ON_LOST_IGNORE) {
+    if (config->tree_keeps_lock || config->on_lost == ON_LOST_IGNORE) {
         return "the command is killed";
     }
-    return config->on_lost == ON_LOST_KILL
-               ? "the job is killed"
-               : "the job gets SIGTERM, and SIGKILL after the grace or before the lease ends";
+    if (config->on_lost == ON_LOST_KILL) {
+        return "the job is killed";
+    }
+    return expires ? "the job gets SIGTERM, and SIGKILL after the grace or before the lease ends"
+                   : "the job gets SIGTERM, and SIGKILL after the grace";
 }
 
 /* Reports that ddblock has died. A child writes the message, so that neither a stalled reader nor a
@@ -248,6 +250,7 @@ static const char *fate_text(const struct rules_config *config)
 static void report_death(const struct keeper *keeper)
 {
     const struct keeper_options *options = keeper->options;
+    bool expires = !instant_is_never(keeper->event.lease_ends);
     sigset_t alarm_only;
 
     if (fork() != 0) {
@@ -261,8 +264,11 @@ static void report_death(const struct keeper *keeper)
     (void)sigprocmask(SIG_UNBLOCK, &alarm_only, NULL);
     (void)alarm(MESSAGE_SECONDS_MAX);
     writer_forked();
-    say_event(MESSAGE_LOST, "ddblock was killed while it held %s: %s", options->shown,
-              fate_text(&options->config));
+    say_event(MESSAGE_LOST, "ddblock was killed while it held %s: %s%s", options->shown,
+              fate_text(&options->config, expires),
+              expires
+                  ? ""
+                  : ". The lock is fail-closed, so it stays held until \"ddblock break\" frees it");
     message_finish();
     _exit(EXIT_DONE);
 }

@@ -226,6 +226,22 @@ one_leader_at_all_times() {
     [ "$(grep -c "was killed" err)" -eq 1 ]
 }
 
+@test "a killed ddblock with --fail-closed says that its lock must be broken" {
+    local store
+    create_table killed
+    touch end
+    for store in use_file use_dynamodb; do
+        "$store"
+        rm -f one
+        start_job --fail-closed "$LOCK" -- ./serve one
+        kill -KILL "$pid"
+        wait_until err_has 'ddblock was killed.*until "ddblock break" frees it'
+        run ! err_has 'lease ends\|is kept'
+        wait_until is_dead "$(<one)"
+        run -75 ddblock run --fail-closed --no-wait "$LOCK" -- true
+    done
+}
+
 @test "a full standard error does not keep the keeper from killing the job" {
     create_table killed
     use_dynamodb
