@@ -7,11 +7,11 @@ wait for the callback.
 from __future__ import annotations
 
 import collections
+import functools
 import os
 import sys
 import threading
-from contextlib import suppress
-from typing import Callable
+from typing import Any, Callable
 
 from . import _uwsgi
 from ._futex import Futex, until
@@ -23,7 +23,7 @@ Starter = Callable[[str, Function], None]
 """Starts a callback, given a name for its thread. Raises RuntimeError if no thread can start."""
 
 _LOOP_CHECK = 0.05
-"""How often, in seconds, a thread checks whether a loop has ended without running its callback."""
+"""How often, in seconds, a thread checks whether a loop has ended without running its callbacks."""
 
 _LOOP_PAUSE_MAX = 1.0
 """A loop that stays stopped for this many seconds counts as ended, even if it is not closed."""
@@ -31,40 +31,7 @@ _LOOP_PAUSE_MAX = 1.0
 
 def on_this_loop() -> Starter:
     """Runs callbacks on the current asyncio loop, or on a new thread if that loop has ended."""
-    loop = Asyncio().loop
-
-    def start(name: str, function: Function) -> None:
-        pending = [function]  # The thread that removes the function from this list calls it.
-        taken = Futex()
-
-        def take() -> bool:
-            try:
-                pending.pop()
-            except IndexError:
-                return False
-            taken.wake()
-            return True
-
-        def call_once() -> None:
-            if take():
-                function()
-
-        def call_if_the_loop_ends() -> None:
-            stopped = 0.0
-            while pending and not loop.is_closed() and stopped < _LOOP_PAUSE_MAX:
-                run(until(taken, lambda: not pending, _LOOP_CHECK), greenlets=False)
-                stopped = 0.0 if loop.is_running() else stopped + _LOOP_CHECK
-            call_once()
-
-        with suppress(RuntimeError):  # the loop is closed
-            loop.call_soon_threadsafe(call_once)
-        try:
-            _start_real_thread(name, call_if_the_loop_ends)
-        except RuntimeError:
-            if not loop.is_running() and take():
-                raise
-
-    return start
+    return functools.partial(_start_on_loop, Asyncio().loop)
 
 
 def on_new_thread() -> Starter:
@@ -97,6 +64,77 @@ def _start_real_thread(name: str, function: Function) -> None:
         start_named_thread(name, call)
     else:
         Call(lambda: call_and_report(call)).start()
+
+
+class _Posted:
+    """A callback that was given to an asyncio loop, which may end before it calls it."""
+
+    def __init__(self, name: str, function: Function) -> None:
+        self._name = name
+        self.pending = [function]  # The thread that removes the function from this list calls it.
+
+    def call(self) -> None:
+        try:
+            function = self.pending.pop()
+        except IndexError:
+            return
+        function()
+
+    def call_without_loop(self) -> None:
+        """Uses a new thread if it can, so that a callback that blocks does not delay the others."""
+        if self.pending:
+            try:
+                _start_real_thread(self._name, self.call)
+            except RuntimeError:
+                call_and_report(_uwsgi.with_program_signals(self.call))
+
+
+# Each of these queues has one thread that watches it. A thread for each callback would be slow:
+# beside a busy thread, every start of a thread waits several milliseconds for the GIL.
+_watched: dict[tuple[int, int], collections.deque[_Posted]] = {}  # by the ids of process and loop
+
+
+def _start_on_loop(loop: Any, name: str, function: Function) -> None:
+    posted = _Posted(name, function)
+    try:
+        loop.call_soon_threadsafe(posted.call)
+    except RuntimeError:  # the loop is closed
+        posted.call_without_loop()
+        return
+    key = os.getpid(), id(loop)
+    queue = collections.deque([posted])
+    while (existing := _watched.setdefault(key, queue)) is not queue:
+        existing.append(posted)
+        if _watched.get(key) is existing:  # Otherwise its thread may have ended already.
+            return
+
+    def watch() -> None:
+        _uwsgi.block_stop_signals()
+        _see_through(loop, queue)
+        del _watched[key]
+        _see_through(loop, queue)  # A callback may have been added just before the deletion.
+
+    try:
+        _start_real_thread(name, watch)
+    except RuntimeError:
+        del _watched[key]
+        while queue and not loop.is_running():
+            queue.popleft().call_without_loop()
+
+
+def _see_through(loop: Any, queue: collections.deque[_Posted]) -> None:
+    """Waits until the loop has called the callbacks, and starts them itself if the loop ends."""
+    stopped = 0.0
+    while queue:
+        # This is a sleep that neither gevent nor a mock of time.sleep() can change.
+        run(until(Futex(), lambda: False, _LOOP_CHECK), greenlets=False)
+        stopped = 0.0 if loop.is_running() else stopped + _LOOP_CHECK
+        while queue and not queue[0].pending:
+            queue.popleft()
+            stopped = 0.0
+        if loop.is_closed() or stopped >= _LOOP_PAUSE_MAX:
+            for _ in range(len(queue)):
+                queue.popleft().call_without_loop()
 
 
 def _start_greenlet(name: str, function: Function) -> None:

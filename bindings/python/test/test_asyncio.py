@@ -144,6 +144,44 @@ def test_on_lost_outlives_its_loop(locks: Store, others: Store, end: str) -> Non
     assert told.empty()
 
 
+@pytest.mark.parametrize("end", ["continues", "closed", "stopped"])
+def test_many_losses_share_a_thread_and_are_each_reported_once(end: str) -> None:
+    names = [f"{number:02}" for number in range(50)]
+    told: list[str] = []
+    together = threading.Barrier(1 if end == "continues" else len(names))
+
+    def on_lost(held: ddblock.Held) -> None:
+        together.wait(PATIENCE)  # Without a loop, one that blocks must not delay the others.
+        told.append(str(held.name))
+
+    def threads() -> set[threading.Thread]:
+        return {each for each in threading.enumerate() if each.name == "ddblock on_lost"}
+
+    async def lose_all() -> int:
+        with ddblock.memory(lease=600) as locks:
+            held = [await locks.lock(name, on_lost=on_lost).acquire_async() for name in names]
+            for name, each in zip(names, held):
+                break_lock(locks, name)
+                with pytest.raises(ddblock.LockLost):
+                    each.release()
+        loop.stop()  # before it has called anything
+        return len(threads() - before)
+
+    before = threads()
+    with contextlib.closing(asyncio.new_event_loop()) as loop:
+        task = loop.create_task(lose_all())
+        loop.run_forever()
+        if end == "closed":
+            loop.close()
+        elif end == "continues":
+            loop.run_until_complete(asyncio.sleep(0))
+        eventually(lambda: len(told) >= len(names) and threads() <= before)
+        if end == "stopped":
+            loop.run_until_complete(asyncio.sleep(0))
+    assert task.result() == 1
+    assert sorted(told) == names
+
+
 def test_on_lost_waits_for_a_busy_loop() -> None:
     async def lead(locks: Store) -> None:
         told = asyncio.get_running_loop().create_future()
