@@ -183,6 +183,7 @@ enum scheduled_verdict scheduled_check(const struct acquisition *acquisition)
     struct job_schedule found = {0};
     ddblock_info last = {0};
     ddblock_job job = {0};
+    int64_t period_ms;
 
     if (run->due_unix_ms == 0 || !options->at_most_once || options->again ||
         !is_late(acquisition)) {
@@ -194,9 +195,11 @@ enum scheduled_verdict scheduled_check(const struct acquisition *acquisition)
     if (last.begun_unix_ms > clock_wall_ms() + CLOCK_SKEW_MS_MAX) {
         return SCHEDULED_ACQUIRE; /* a wrong clock must not block the job */
     }
+    /* After --again, job.period_ms may already be that of the new schedule. */
+    period_ms =
+        least(found.last_gap_ms != 0 ? found.last_gap_ms : job.period_ms, options->gap_before_ms);
     if (job_schedule_differs(&found, &run->schedule) &&
-        run->due_unix_ms <
-            last.begun_unix_ms + least(job.period_ms, options->gap_before_ms) / 4 * 3) {
+        run->due_unix_ms < last.begun_unix_ms + period_ms / 4 * 3) {
         say_may_repeat(acquisition, &found,
                        "its time is less than three quarters of the shorter period after that run");
     } else if (schedule_is_own_mark(run, last.begun_unix_ms) ||

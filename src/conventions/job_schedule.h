@@ -18,6 +18,9 @@ struct job_schedule {
      * spaces. */
     char zone[JOB_ZONE_SIZE];
     char expression[JOB_EXPRESSION_SIZE];
+    /* The gap after the last run of this schedule, or 0 if that run has left the log. It is not
+     * stored: only scheduled_show sets it. */
+    int64_t last_gap_ms;
 };
 
 /* True if the item has a stored schedule, and it differs from the caller's own. */

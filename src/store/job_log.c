@@ -264,6 +264,16 @@ void job_log_push(struct job_log *log, const struct job_entry *entry,
     *log = longer;
 }
 
+int64_t job_log_last_gap_ms(const struct job_log *log)
+{
+    for (size_t i = 0; i < log->count; i++) {
+        if (log->entries[i].cause != JOB_AGAIN) {
+            return log->entries[i].gaps.after_ms;
+        }
+    }
+    return 0;
+}
+
 /* A job becomes overdue after the gap to its next scheduled time, plus a quarter of that gap, plus
  * the duration of a run. The gap is at most half of forget_ms, since a job with a longer gap is
  * never forgotten. So if a run takes at most a quarter of forget_ms, the job is overdue after at

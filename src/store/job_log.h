@@ -93,4 +93,7 @@ void job_entry_set_host(struct job_entry *entry, const char *owner);
 bool job_log_write(struct job_log *log, const struct request *request, const struct job_log *given,
                    const struct record *record);
 
+/* Returns the gap after the newest run that was not started by hand, or 0 if it is unknown. */
+int64_t job_log_last_gap_ms(const struct job_log *log);
+
 #endif

@@ -377,7 +377,7 @@ always_late() {
     # The new period is the shorter one, and three quarters of it are 18 hours.
     SCHEDULE='59 20 * * *' says "2030-02-01 21:17" "*three quarters*" --at-most-once
     SCHEDULE='0 21 * * *' changes "2030-02-01 21:17" 2030-02-01T21:00:00+00:00 --at-most-once
-    # Now the old one is.
+    # Now the old one is, even after a run by hand with the new schedule.
     SCHEDULE='59 14 2 * *' says "2030-02-02 15:17" "*three quarters*" --at-most-once
     SCHEDULE='59 14 2 * *' changes "2030-02-02 15:18" 2030-02-02T14:59:00+00:00 --at-most-once --again
     SCHEDULE='0 15 2 * *' changes "2030-02-02 15:19" 2030-02-02T15:00:00+00:00 --at-most-once

@@ -126,6 +126,7 @@ ddblock_status inspect_show(struct engine *engine, const ddblock_id *id, ddblock
     if (status == DDBLOCK_OK && ret_job != NULL) {
         job_info_fill(&ret_job->job, &call.inspection.record, &call.job, clock_wall_ms());
         ret_job->schedule = call.job.schedule;
+        ret_job->schedule.last_gap_ms = job_log_last_gap_ms(&call.job);
     }
     return status;
 }
