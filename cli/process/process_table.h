@@ -25,6 +25,13 @@ struct process_table {
 /* Returns the pid of this process in /proc; 0 if it is not there. */
 pid_t process_table_self(void);
 
+/* Returns a number that is greater for a process that started later. Within one clock tick the pid
+ * decides, which is below 2^22 (proc(5), /proc/sys/kernel/pid_max). */
+static inline uint64_t process_entry_birth(const struct process_entry *entry)
+{
+    return entry->start << 22 | (uint64_t)entry->pid;
+}
+
 /* Sends the signal, but never to a later process with the same pid. Returns false if the process
  * exists and we may not signal it. */
 bool process_entry_signal(const struct process_entry *entry, int signal);

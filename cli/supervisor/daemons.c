@@ -27,10 +27,12 @@ bool sessions_add(struct sessions *sessions, pid_t session)
     return index < SESSIONS_MAX;
 }
 
-bool orphan_is_in_tree(const struct daemons *daemons, pid_t session)
+bool orphan_is_in_tree(const struct daemons *daemons, pid_t session, uint64_t birth)
 {
+    bool spared = daemons->spared_after != 0 && birth > daemons->spared_after;
+
     return sessions_have(&daemons->remembered, session) ||
-           (!daemons->listed && !sessions_have(&daemons->known, session) &&
+           (!daemons->listed && !spared && !sessions_have(&daemons->known, session) &&
             !sessions_have(&daemons->inner, session));
 }
 

@@ -9,13 +9,16 @@
  *     command lives, is a *known daemon*.
  *   - Every other orphan belongs to the tree, until the tree is *listed* in order to end it.
  *   - The sessions in that list stay in the tree. An orphan in any later session is a daemon, such
- *     as one that the command starts while it handles SIGTERM. */
+ *     as one that the command starts while it handles SIGTERM.
+ *   - After SIGHUP, SIGQUIT or ^C, the tree is listed only when the command has ended, because it
+ *     may survive them. Orphans that were born after that signal are left out of the list. */
 #ifndef SUPERVISOR_DAEMONS_H
 #define SUPERVISOR_DAEMONS_H
 
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 #include <sys/types.h>
 
 /* The keeper checks its orphans for daemons every LOOK_MS, or after SECOND_LOOK_MS if it has just
@@ -35,6 +38,12 @@ struct sessions {
 /* This struct starts zeroed, in memory that ddblock and the keeper share. */
 struct daemons {
     atomic_bool listed;
+    /* These are births, as process_entry_birth returns them, or 0 if there is none. */
+    _Atomic uint64_t passed_on; /* the last before ddblock passed a signal on */
+    _Atomic uint64_t
+        from_terminal; /* the last before the terminal's signal that ended the command */
+    _Atomic uint64_t spared_after; /* orphans that are younger than this are daemons */
+
     struct sessions remembered; /* orphans in these sessions always belong to the tree */
     struct sessions seen;       /* the orphans that the keeper found at its last check */
     struct sessions known;      /* the known daemons */
@@ -46,8 +55,8 @@ bool sessions_add(struct sessions *sessions, pid_t session);
 
 bool sessions_have(const struct sessions *sessions, pid_t session);
 
-/* True if an orphan in this session belongs to the tree. */
-bool orphan_is_in_tree(const struct daemons *daemons, pid_t session);
+/* True if an orphan with this session and birth belongs to the tree. */
+bool orphan_is_in_tree(const struct daemons *daemons, pid_t session, uint64_t birth);
 
 /* Records the sessions of the orphans that the keeper has just found. Returns the milliseconds
  * until it should check again. */

@@ -7,6 +7,7 @@
 
 #include "supervisor/rules/orders.h"
 #include "supervisor/tree.h"
+#include "supervisor/witness.h"
 
 struct shared {
     /* ddblock writes these three, which mean the same as in struct keeper_event. lease_ends never
@@ -31,6 +32,7 @@ struct shared {
     atomic_bool gone;  /* the whole tree has ended, and the keeper exits */
     atomic_bool froze; /* the keeper has begun to freeze the tree at least once */
 
+    struct witness_notes witness_notes;
     struct tree tree;
 };
 

@@ -67,8 +67,10 @@ static void ask_witness(struct supervisor *supervisor)
     struct witness *witness = &supervisor->witness;
     struct rules_event *event = &supervisor->event;
 
-    if (event->ended) {
-        event->group_interrupted = event->group_interrupted || witness_saw_interrupt(witness);
+    if (event->ended && witness->pid != 0) {
+        event->group_interrupted = witness_last_saw(witness, SIGINT) != 0;
+        supervisor->child.shared->tree.daemons.from_terminal =
+            witness_last_saw(witness, event->end_signal != 0 ? event->end_signal : SIGINT);
         witness_end(witness);
     } else if (event->change == SIGCONT) {
         witness_continue(witness); /* SIGCONT may have gone to the command alone */
@@ -342,7 +344,7 @@ struct run_result supervisor_run(struct supervisor *supervisor, struct keeper_op
     }
     terminal->given = options->terminal_fd >= 0;
     if (config->has_terminal) {
-        witness_start(&supervisor->witness, child->pid);
+        witness_start(&supervisor->witness, child->pid, &child->shared->witness_notes);
     }
     supervisor->lost_pipe = options->lost_pipe;
     rules_init(&supervisor->rules, config);

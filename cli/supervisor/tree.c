@@ -42,7 +42,7 @@ static bool stop_by_walking(const struct tree *tree)
 }
 
 /* Records the sessions of the processes in the table. If one may be missing, returns false and
- * clears daemons.listed, because orphans in that session would otherwise be mistaken for
+ * stops sparing new orphans, because those in that session would otherwise be mistaken for
  * daemons. */
 static bool remember(struct tree *tree, const struct process_table *table)
 {
@@ -53,6 +53,7 @@ static bool remember(struct tree *tree, const struct process_table *table)
     }
     if (!complete) {
         tree->daemons.listed = false;
+        tree->daemons.spared_after = 0;
     }
     return complete;
 }
@@ -63,7 +64,9 @@ void tree_remember(struct tree *tree)
 
     tree_spare_inner_orphans(tree);
     tree_find(tree, &table);
-    (void)remember(tree, &table);
+    tree->daemons.passed_on = remember(tree, &table) && table.count > 0
+                                  ? process_entry_birth(&table.entries[table.count - 1])
+                                  : 0;
     process_table_finish(&table);
 }
 

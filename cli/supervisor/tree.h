@@ -71,8 +71,9 @@ int tree_look_for_daemons(struct tree *tree);
  * are real daemons. */
 void tree_spare_inner_orphans(struct tree *tree);
 
-/* Records the tree's current sessions, so that orphans in them never count as daemons. Use it
- * instead of tree_list before a signal that the command might survive. */
+/* Records the tree's current sessions, so that orphans in them never count as daemons, and the
+ * birth of its youngest process. Use it instead of tree_list before a signal that the command might
+ * survive. */
 void tree_remember(struct tree *tree);
 
 /* Records which sessions belong to the tree. Call it when the tree is about to be ended; daemons

@@ -43,7 +43,8 @@ static int membership_of(const struct tree *tree, const struct process_table *ta
                          (process->start == tree->start && process->pid < tree->keeper));
 
         return !is_older && (process->session == own_session ||
-                             orphan_is_in_tree(&tree->daemons, process->session) ||
+                             orphan_is_in_tree(&tree->daemons, process->session,
+                                               process_entry_birth(process)) ||
                              is_tree_session(tree, table, process->session))
                    ? OWN
                    : OUTSIDE;
@@ -189,7 +190,8 @@ static bool may_be_daemon(const struct tree *tree, const struct process_entry *o
                           pid_t own_session)
 {
     return orphan->session != own_session &&
-           (orphan->state != 'T' || !orphan_is_in_tree(&tree->daemons, orphan->session)) &&
+           (orphan->state != 'T' ||
+            !orphan_is_in_tree(&tree->daemons, orphan->session, process_entry_birth(orphan))) &&
            !is_led_by_tree(tree, orphan->session, own_session);
 }
 

@@ -2,8 +2,10 @@
 #include "supervisor/witness.h"
 
 #include <limits.h>
+#include <poll.h>
 #include <signal.h>
 #include <sys/prctl.h>
+#include <sys/signalfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -11,18 +13,66 @@
 #include "process/process_table.h"
 #include "supervisor/descriptors.h"
 
+/* Returns the birth of a process that starts now, or UINT64_MAX. The clock would not do, because
+ * /proc gives start times in ticks of 10 ms, and a trap can start a daemon within one tick. */
+static uint64_t birth_now(void)
+{
+    struct process_entry entry = {0};
+    uint64_t birth = UINT64_MAX;
+    pid_t pid = fork();
+
+    if (pid == 0) {
+        _exit(EXIT_DONE);
+    }
+    if (pid > 0) {
+        birth = process_entry_read(pid, &entry) ? process_entry_birth(&entry) : UINT64_MAX;
+        (void)waitpid(pid, NULL, 0);
+    }
+    return birth;
+}
+
+/* Each signal has its own descriptor, so that it can be noted while it is still pending. ddblock
+ * therefore finds it at every moment, in /proc or in the notes. If a descriptor cannot be opened,
+ * its signal just stays pending. */
+static void take_notes(struct witness_notes *notes)
+{
+    struct pollfd fds[SIGQUIT + 1] = {{.fd = -1}};
+
+    for (int signal = SIGHUP; signal <= SIGQUIT; signal++) {
+        sigset_t only;
+
+        (void)sigemptyset(&only);
+        (void)sigaddset(&only, signal);
+        fds[signal] = (struct pollfd){.fd = signalfd(-1, &only, 0), .events = POLLIN};
+    }
+    while (poll(fds, SIGQUIT + 1, -1) > 0) {
+        for (int signal = SIGHUP; signal <= SIGQUIT; signal++) {
+            struct signalfd_siginfo info;
+
+            if (fds[signal].revents != 0) {
+                notes->births[signal] = UINT64_MAX;
+                if (read(fds[signal].fd, &info, sizeof(info)) < 0) {
+                    return;
+                }
+                notes->births[signal] = birth_now();
+            }
+        }
+    }
+}
+
 /* The witness is forked from a process with threads, so it makes only system calls. */
-static _Noreturn void become_witness(pid_t ddblock)
+static _Noreturn void become_witness(pid_t ddblock, struct witness_notes *notes)
 {
     descriptors_close_between(0, INT_MAX);
     (void)prctl(PR_SET_NAME, WITNESS_NAME);
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == ddblock) {
+        take_notes(notes);
         (void)pause();
     }
     _exit(EXIT_DONE);
 }
 
-void witness_start(struct witness *witness, pid_t group)
+void witness_start(struct witness *witness, pid_t group, struct witness_notes *notes)
 {
     pid_t self = getpid();
     sigset_t all;
@@ -36,10 +86,11 @@ void witness_start(struct witness *witness, pid_t group)
     (void)sigprocmask(SIG_SETMASK, &all, &before);
     pid = fork();
     if (pid == 0) {
-        become_witness(self);
+        become_witness(self, notes);
     }
     (void)sigprocmask(SIG_SETMASK, &before, NULL);
     witness->pid = pid > 0 ? pid : 0;
+    witness->notes = notes;
     if (pid > 0 && setpgid(pid, group) != 0) {
         witness_end(witness); /* the command has ended already */
     }
@@ -63,12 +114,14 @@ bool witness_saw_stop(const struct witness *witness)
            process_is_stopped(witness->pid);
 }
 
-bool witness_saw_interrupt(const struct witness *witness)
+uint64_t witness_last_saw(const struct witness *witness, int signal)
 {
     sigset_t pending;
 
-    return lives(witness) && process_pending_signals(witness->pid, &pending) &&
-           sigismember(&pending, SIGINT) == 1;
+    if (signal > SIGQUIT || !lives(witness) || !process_pending_signals(witness->pid, &pending)) {
+        return 0;
+    }
+    return sigismember(&pending, signal) == 1 ? UINT64_MAX : witness->notes->births[signal];
 }
 
 /* SIGCONT discards pending stop signals, even if it is blocked (POSIX, "Signal Concepts"). */

@@ -104,6 +104,22 @@ one_leader_at_all_times() {
     run ! is_dead "$(<daemon)"
 }
 
+@test "a daemon that a trap restarts is left alone, whichever signal ran the trap" {
+    local signal
+    # After SIGHUP, bash runs the trap for EXIT and then dies of the signal.
+    for signal in HUP QUIT INT TERM; do
+        rm -f one daemon
+        start_job "$LOCK" -- bash -c 'ulimit -c 0; trap "exit 3" QUIT INT
+            trap "setsid -f ./serve daemon; until [ -s daemon ]; do sleep 0.01; done" EXIT
+            echo $$ >one; while :; do sleep 0.05; done'
+        kill "-$signal" "$pid"
+        wait_until is_dead "$pid"
+        run ! is_dead "$(<daemon)"
+        [ ! -e log ]
+        run -0 ddblock run --no-wait "$LOCK" -- true
+    done
+}
+
 # The command outlives the signal, and ddblock's copy of it comes only after the child is an orphan.
 @test "a child in another session is ended even if its parent gets the signal before ddblock" {
     start_job "$LOCK" -- bash -c \

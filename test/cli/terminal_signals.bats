@@ -168,6 +168,63 @@ script_was_ended() {
     runs "$(<daemon)"
 }
 
+# The witness has no signal pending but SIGCHLD, and sleeps without a child.
+witness_has_noted() {
+    grep -q '^ShdPnd:.0*10000$' "/proc/$witness/status" && grep -q '^State:.S' "/proc/$witness/status" &&
+        ! pgrep -P "$witness"
+}
+
+# trap_restarts_daemon COMMAND…: COMMAND signals the job's group, but not ddblock. The job's script
+# then runs its trap and dies of the signal, which orphans the worker in its other session.
+trap_restarts_daemon() {
+    cat >maintain <<'END'
+restart() {
+    until [ -e go ]; do sleep 0.05; done
+    setsid -f sh -c 'echo $$ >daemon; exec sleep 60'
+    until [ -s daemon ]; do sleep 0.01; done
+}
+trap restart EXIT
+setsid ./worker &
+wait
+END
+    start "./locked $LOCK -- bash maintain"
+    "$@"
+    wait_until witness_has_noted
+    touch go
+    wait_until is_dead "$pid"
+    is_dead "$worker"
+    runs "$(<daemon)"
+}
+
+hang_up_on_group() {
+    kill -HUP -- "-$(ps -o pgid= "$witness" | tr -d ' ')"
+}
+
+@test "a daemon that a trap restarts after ^C is left alone, but an older orphan is ended" {
+    trap_restarts_daemon press C-c
+}
+
+@test "the same after a hangup that reaches only the command's group" {
+    trap_restarts_daemon hang_up_on_group
+}
+
+@test "a ^C that the command has survived does not make its later children daemons" {
+    cat >survive <<'END'
+trap : INT
+./worker
+until [ -e go ]; do sleep 0.05; done
+exec setsid -w sh -c 'echo $$ >child; exec sleep 60'
+END
+    start "./locked $LOCK -- bash survive"
+    press C-c
+    wait_until witness_has_noted
+    touch go
+    wait_until test -s child
+    press C-c
+    wait_until is_dead "$pid"
+    is_dead "$(<child)"
+}
+
 # In "ddblock run … | less &", bg continues both, and the terminal answers less with SIGTTOU to their group. That
 # discards a SIGCONT that ddblock has not read yet.
 @test "a stop signal just after bg does not take the terminal from a command that still has its shell" {

@@ -52,6 +52,56 @@ TEST(a_daemon_that_the_command_starts_after_sigterm_is_spared)
     }
 }
 
+/* The command's trap starts a daemon. The command then dies of the signal, or exits if that is 0.
+ */
+static void expect_trap_spared(struct world *w, int signal)
+{
+    world_start_daemon(at(w, 200));
+    if (signal != 0) {
+        world_crash(at(w, 210), signal);
+    } else {
+        world_exit(at(w, 210), w->options.service ? 0 : 1);
+    }
+    world_end_worker(at(w, 220));
+    assert_false(at(w, 500)->over); /* the outsider is older than the signal */
+    world_end_rest(w);
+    assert_true(at(w, 700)->over);
+    assert_false(w->tree[DAEMON].signalled);
+    world_finish(w);
+}
+
+TEST(a_daemon_is_spared_whichever_signal_ran_the_trap)
+{
+    static const struct {
+        int signal;
+        bool service;
+    } cases[] = {{SIGHUP, false}, {SIGQUIT, false}, {SIGQUIT, true}, {SIGWINCH, true}};
+    struct world w;
+
+    for (int dies = 0; dies <= 1; dies++) {
+        for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+            START(&w, .service = cases[i].service);
+            world_signal(at(&w, 100), cases[i].signal);
+            expect_trap_spared(&w, dies && cases[i].signal != SIGWINCH ? cases[i].signal : 0);
+        }
+        START(&w, .terminal = true);
+        world_interrupt_group(at(&w, 100));
+        expect_trap_spared(&w, dies ? SIGINT : 0);
+    }
+}
+
+TEST(a_crash_after_sighup_spares_no_young_daemon)
+{
+    struct world w;
+
+    START(&w, 0);
+    world_signal(at(&w, 100), SIGHUP);
+    world_start_daemon(at(&w, 200));
+    world_crash(at(&w, 210), SIGSEGV);
+    assert_true(at(&w, 220)->tree[DAEMON].signalled);
+    world_finish(&w);
+}
+
 TEST(the_young_daemon_of_a_service_gets_the_signal_too)
 {
     struct world w;

@@ -319,6 +319,7 @@ void world_suspend(struct world *world, int answer)
 void world_interrupt_group(struct world *world)
 {
     world->event.group_interrupted |= !world->event.ended;
+    world->daemons.from_terminal = world_last_birth(world);
 }
 
 void world_continue_command(struct world *world)

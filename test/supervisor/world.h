@@ -80,6 +80,11 @@ static inline enum member world_outsider_parent(const struct world *world)
     return world->options.deep ? WORKER : COMMAND;
 }
 
+static inline uint64_t world_last_birth(const struct world *world)
+{
+    return world->tree[DAEMON].alive ? DAEMON : OUTSIDER;
+}
+
 void world_start(struct world *world, struct world_options options);
 
 void world_finish(struct world *world);

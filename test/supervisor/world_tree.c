@@ -9,7 +9,8 @@ static const char *const scope_names[] = {[TREE_GROUP] = "group",
                                           [TREE_OWN] = "tree",
                                           [TREE_ALL] = "all"};
 
-/* The real daemons.c distinguishes orphans from daemons. A member's number is its session. */
+/* The real daemons.c distinguishes orphans from daemons. A member's number is its session and its
+ * birth. */
 static bool is_orphan(const struct world *world, enum member member)
 {
     return member == DAEMON ||
@@ -19,7 +20,7 @@ static bool is_orphan(const struct world *world, enum member member)
 bool world_is_found(const struct world *world, enum member member)
 {
     return world->tree[member].alive &&
-           (!is_orphan(world, member) || orphan_is_in_tree(&world->daemons, (pid_t)member));
+           (!is_orphan(world, member) || orphan_is_in_tree(&world->daemons, (pid_t)member, member));
 }
 
 bool world_tree_is_found(const struct world *world)
@@ -163,8 +164,17 @@ void world_obey_for_tree(struct world *world, bool keeper, const struct order *o
         }
         break;
     case ORDER_REMEMBER:
+        remember(world, false);
+        world->daemons.passed_on = world_last_birth(world);
+        break;
     case ORDER_LIST:
-        remember(world, order->kind == ORDER_LIST);
+        remember(world, true);
+        break;
+    case ORDER_SPARE_SINCE_PASSED_ON:
+        world->daemons.spared_after = world->daemons.passed_on;
+        break;
+    case ORDER_SPARE_SINCE_TERMINAL:
+        world->daemons.spared_after = world->daemons.from_terminal;
         break;
     case ORDER_TIME_OUT:
         if (instant_is_never(world->event.timed_out_at)) {

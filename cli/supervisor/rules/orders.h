@@ -19,6 +19,10 @@ enum order_kind {
     ORDER_REMEMBER,       /* record the tree's current sessions: see tree_remember */
     ORDER_LIST,           /* decide which processes are to be ended: see tree_list */
     ORDER_TIME_OUT,       /* SIGTERM for --max-hold, unless it has been sent already */
+    /* Orphans count as daemons if they were born after the last ORDER_REMEMBER, or after the
+     * terminal's signal. */
+    ORDER_SPARE_SINCE_PASSED_ON,
+    ORDER_SPARE_SINCE_TERMINAL,
 
     /* These do not act on the tree. supervisor.c or keeper.c carries them out itself. */
     ORDER_SAY,             /* print the remark, which may name the signal */

@@ -196,15 +196,18 @@ void rules_follow_end(const struct rules_context *context)
         return;
     }
     if (unasked && terminal_ended_command(context)) {
+        orders_do(context->orders, ORDER_SPARE_SINCE_TERMINAL);
         orders_signal(context->orders, TREE_OTHERS, SIGTERM);
     } else if (unasked && (signal != 0 || (context->config->service && event->status != 0))) {
         end_rest(context); /* the command has crashed, or a service has failed */
     } else if (obeyed == 0) {
         return; /* the command exited by itself, so the rest of the tree is left alone */
     } else if (!context->config->service) {
+        orders_do(context->orders, ORDER_SPARE_SINCE_PASSED_ON);
         /* The command's own group has already received this signal. */
         orders_signal(context->orders, TREE_OTHERS, obeyed);
     } else {
+        orders_do(context->orders, ORDER_SPARE_SINCE_PASSED_ON);
         orders_do(context->orders, ORDER_LIST); /* a service signals its own workers */
     }
     begin_ending(context, event->now);
