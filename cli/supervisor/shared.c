@@ -59,7 +59,7 @@ bool shared_obey(struct shared *shared, const struct order *order)
         tree_kill(tree);
         break;
     case ORDER_REMEMBER:
-        tree_remember(tree);
+        tree_remember(tree, &shared->witness_notes);
         break;
     case ORDER_LIST:
         tree_list(tree);

@@ -58,12 +58,19 @@ static bool remember(struct tree *tree, const struct process_table *table)
     return complete;
 }
 
-void tree_remember(struct tree *tree)
+void tree_remember(struct tree *tree, const struct witness_notes *notes)
 {
     struct process_table table;
+    uint64_t hangup;
 
     tree_spare_inner_orphans(tree);
     tree_find(tree, &table);
+    /* At a hangup, the shell signals ddblock while the kernel signals the command's group. So the
+     * command's trap may have started a daemon already, even while /proc was being read. */
+    hangup = witness_recent_hangup(notes);
+    while (table.count > 0 && process_entry_birth(&table.entries[table.count - 1]) > hangup) {
+        table.count--;
+    }
     tree->daemons.passed_on = remember(tree, &table) && table.count > 0
                                   ? process_entry_birth(&table.entries[table.count - 1])
                                   : 0;

@@ -20,6 +20,7 @@
 #include <sys/types.h>
 
 #include "supervisor/daemons.h"
+#include "supervisor/witness.h"
 
 /* What ps(1) calls a keeper. It does not contain "ddblock", so that "pkill ddblock" spares it. */
 #define KEEPER_NAME "ddb-keeper"
@@ -74,7 +75,7 @@ void tree_spare_inner_orphans(struct tree *tree);
 /* Records the tree's current sessions, so that orphans in them never count as daemons, and the
  * birth of its youngest process. Use it instead of tree_list before a signal that the command might
  * survive. */
-void tree_remember(struct tree *tree);
+void tree_remember(struct tree *tree, const struct witness_notes *notes);
 
 /* Records which sessions belong to the tree. Call it when the tree is about to be ended; daemons
  * that the tree starts afterwards are spared. */

@@ -13,6 +13,9 @@
 #include "process/process_table.h"
 #include "supervisor/descriptors.h"
 
+/* A hangup's signals to the command and to ddblock are closer together than this. */
+enum { SAME_HANGUP_MS = 1000 };
+
 /* Returns the birth of a process that starts now, or UINT64_MAX. The clock would not do, because
  * /proc gives start times in ticks of 10 ms, and a trap can start a daemon within one tick. */
 static uint64_t birth_now(void)
@@ -55,6 +58,9 @@ static void take_notes(struct witness_notes *notes)
                     return;
                 }
                 notes->births[signal] = birth_now();
+                if (signal == SIGHUP) {
+                    notes->hangup_at = clock_now();
+                }
             }
         }
     }
@@ -122,6 +128,14 @@ uint64_t witness_last_saw(const struct witness *witness, int signal)
         return 0;
     }
     return sigismember(&pending, signal) == 1 ? UINT64_MAX : witness->notes->births[signal];
+}
+
+uint64_t witness_recent_hangup(const struct witness_notes *notes)
+{
+    struct instant until = instant_add(notes->hangup_at, duration_from_ms(SAME_HANGUP_MS));
+    uint64_t birth = notes->births[SIGHUP];
+
+    return birth != 0 && instant_before(clock_now(), until) ? birth : UINT64_MAX;
 }
 
 /* SIGCONT discards pending stop signals, even if it is blocked (POSIX, "Signal Concepts"). */

@@ -14,12 +14,15 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "base/clock.h"
+
 /* What ps(1) calls a witness. */
 #define WITNESS_NAME "ddb-witness"
 
 /* This struct starts zeroed, in memory that ddblock and the witness share. */
 struct witness_notes {
     _Atomic uint64_t births[SIGQUIT + 1]; /* by signal: see witness_last_saw */
+    _Atomic struct instant hangup_at;     /* when the last SIGHUP came */
 };
 
 struct witness {
@@ -39,6 +42,9 @@ bool witness_saw_stop(const struct witness *witness);
  * greater birth (process_entry_birth) started after it. Returns UINT64_MAX if the time is unknown,
  * and 0 if the signal has not come, is another one, or there is no witness. */
 uint64_t witness_last_saw(const struct witness *witness, int signal);
+
+/* Like witness_last_saw for SIGHUP, but returns UINT64_MAX unless it came a moment ago. */
+uint64_t witness_recent_hangup(const struct witness_notes *notes);
 
 /* Clears the witness's record of earlier stops. */
 void witness_continue(const struct witness *witness);

@@ -208,6 +208,29 @@ hang_up_on_group() {
     trap_restarts_daemon hang_up_on_group
 }
 
+# The script hangs up on its own group, so that nothing delays the steps that follow.
+@test "a daemon is left alone if the trap has started it before the hangup reaches ddblock" {
+    cat >maintain <<'END'
+./worker
+trap : HUP
+kill -HUP 0
+until grep -q '^ShdPnd:.0*10000$' "/proc/$(<witness)/status"; do sleep 0.01; done
+read -r daemon < <(setsid -f sh -c 'echo $$; exec sleep 60')
+echo "$daemon" >daemon
+trap - HUP
+kill -HUP "$(<pid)"
+exec sleep 60
+END
+    start "./locked $LOCK -- bash maintain"
+    echo "$witness" >witness
+    local began=${EPOCHREALTIME/./}
+    touch end
+    wait_until is_dead "$pid"
+    runs "$(<daemon)" || {
+        ((${EPOCHREALTIME/./} - began > 1000000)) && skip "too slow for the two signals to count as one hangup"
+    }
+}
+
 @test "a ^C that the command has survived does not make its later children daemons" {
     cat >survive <<'END'
 trap : INT
