@@ -114,10 +114,10 @@ static void report_skip(const struct acquisition *acquisition, const ddblock_inf
                        time);
     } else if (is_late(acquisition)) {
         event = options->quiet && !options->quiet_implied ? MESSAGE_DONE : MESSAGE_SKIPPED;
-        (void)snprintf(reason, sizeof(reason),
-                       "this start is late for that time, which is done. Check that the scheduler "
-                       "has the same expression and time zone; if it retries on purpose, add "
-                       "--quiet");
+        (void)snprintf(
+            reason, sizeof(reason),
+            "this start is late for that time, whose run is done. Check that the scheduler has the "
+            "same expression and time zone; if it retries on purpose, add --quiet");
     } else {
         say_event(MESSAGE_DONE, "%s: %s", acquisition->location->shown, done);
         return;
