@@ -48,8 +48,9 @@ holds_through_a_child() {
     in_time grep -qx 'token 4' log
     kill "$(ddblock show --table locks report | sed -n 's/^owner.*\[\([0-9]*\)]$/\1/p')"
     ddblock run --table locks --wait 1m --poll 100ms report -- grep -qx stopped log
-    wait $! && false
-    grep status log
+    status=0
+    wait $! || status=$?
+    [ "$status" -eq 1 ]
 }
 
 @test "other-languages.md: Go" {
