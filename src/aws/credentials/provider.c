@@ -21,6 +21,7 @@ struct provider {
     bool started; /* only the thread that owns the provider uses this */
 
     pthread_mutex_t mutex; /* guards the fields below */
+    bool running;          /* the thread has not ended, and the waker is open */
     bool closed;
     bool wanted;
     struct instant wanted_at;
@@ -43,7 +44,7 @@ struct provider *provider_create(const struct aws_settings *settings)
 
 static void free_provider(struct provider *provider)
 {
-    if (provider->started) {
+    if (provider->running) {
         waker_close(&provider->waker);
     }
     credentials_destroy(provider->fresh);
@@ -117,6 +118,13 @@ static void *run(void *argument)
             ask_source(provider);
             continue;
         }
+        if (instant_is_never(due) && refresh->has_credentials) {
+            /* These credentials do not expire. A program may have a hundred stores, so give up the
+             * thread and its descriptors until they are needed again. */
+            provider->running = false;
+            waker_close(&provider->waker);
+            break;
+        }
         (void)pthread_mutex_unlock(&provider->mutex);
         waker_wait(&provider->waker, due);
         (void)pthread_mutex_lock(&provider->mutex);
@@ -130,6 +138,10 @@ static ddblock_status start(struct provider *provider, ddblock_error *error)
 {
     int rc;
 
+    if (provider->started) {
+        (void)pthread_join(provider->thread, NULL); /* It no longer needs the mutex. */
+        provider->started = false;
+    }
     if (!waker_open(&provider->waker)) {
         return status_set(error, DDBLOCK_UNAVAILABLE, "cannot create a descriptor: %s",
                           strerror(errno));
@@ -140,13 +152,14 @@ static ddblock_status start(struct provider *provider, ddblock_error *error)
         return status_set(error, DDBLOCK_UNAVAILABLE, "cannot start a thread: %s", strerror(rc));
     }
     provider->started = true;
+    provider->running = true;
     return DDBLOCK_OK;
 }
 
 /* Schedules the next request to the sources. Called with the mutex held. */
 static void want(struct provider *provider, struct instant at)
 {
-    if (!provider->started && start(provider, &provider->failure) != DDBLOCK_OK) {
+    if (!provider->running && start(provider, &provider->failure) != DDBLOCK_OK) {
         provider->news = PROVIDER_FAILURE;
         return;
     }
@@ -220,8 +233,10 @@ void provider_destroy(struct provider *provider, bool forked)
     if (provider->started) {
         (void)pthread_mutex_lock(&provider->mutex);
         provider->closed = true;
+        if (provider->running) {
+            waker_wake(&provider->waker);
+        }
         (void)pthread_mutex_unlock(&provider->mutex);
-        waker_wake(&provider->waker);
         (void)pthread_join(provider->thread, NULL);
     }
     (void)pthread_mutex_destroy(&provider->mutex);
