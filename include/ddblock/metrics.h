@@ -94,7 +94,10 @@ typedef struct ddblock_metrics {
     uint64_t requests_failed_other;          /* any other cause */
 
     uint64_t acquisitions_done; /* acquisitions that ended with DDBLOCK_DONE */
-    uint64_t reserved[20];      /* space for later versions */
+    /* The fail-closed locks that the store is still deleting, because a request without a reply may
+     * have left them behind. Closing the store ends that. The text format omits this value. */
+    uint64_t locks_sweeping;
+    uint64_t reserved[19]; /* space for later versions */
 } ddblock_metrics;
 
 /* Copies the metrics of a store. Takes no mutex and allocates nothing.

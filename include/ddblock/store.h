@@ -79,6 +79,14 @@ typedef struct ddblock_dynamodb_options {
     /* The first argument of the credentials function. What it points to is not copied, and must
      * stay valid until the store is freed; see ddblock_store_close. */
     void *credentials_user;
+    /* For bindings: certificates of the language's runtime that are trusted in addition to the
+     * system's, as a PEM text of up to 4 MiB. A named CA file replaces them too. */
+    const char *ca_extra;
+    /* For bindings: like ca_extra, but trusted only if the system has no certificates. */
+    const char *ca_fallback;
+    /* For bindings that reopen a store: "NAME=value" strings, ended by NULL, from which HOME and
+     * the AWS_ variables are read. The default is the environment of the process. */
+    const char *const *environment;
 } ddblock_dynamodb_options;
 
 /* Sets the options of a DynamoDB store to their defaults. */

@@ -69,7 +69,7 @@ static const char *copy_get(void *user, const char *name)
     return settings->values[i];
 }
 
-enum { STRINGS = 8 };
+enum { STRINGS = 10 };
 
 /* Lists the addresses of the string options, except the names of the table's keys. */
 static void list_strings(ddblock_dynamodb_options *options, const char **ret_strings[STRINGS])
@@ -79,6 +79,7 @@ static void list_strings(ddblock_dynamodb_options *options, const char **ret_str
         &options->session_token, &options->profile,
         &options->region,        &options->ca_file,
         &options->endpoint,      &options->lock_table,
+        &options->ca_extra,      &options->ca_fallback,
     };
 
     memcpy(ret_strings, strings, sizeof(strings));
@@ -92,6 +93,7 @@ static bool copy_options(ddblock_dynamodb_options *options)
     list_strings(options, strings);
     options->partition_key = NULL;
     options->sort_key = NULL;
+    options->environment = NULL;
     for (size_t i = 0; i < STRINGS; i++) {
         const char *given = *strings[i];
 
@@ -111,6 +113,19 @@ static bool copy_value(const char *value, char **ret_copy)
     return text.size == 0 || *ret_copy != NULL;
 }
 
+/* Returns the value of a variable in a list of "NAME=value" strings, or NULL. */
+static const char *find_in(const char *const *variables, const char *name)
+{
+    size_t size = strlen(name);
+
+    for (; *variables != NULL; variables++) {
+        if (strncmp(*variables, name, size) == 0 && (*variables)[size] == '=') {
+            return *variables + size + 1;
+        }
+    }
+    return NULL;
+}
+
 struct aws_settings *aws_settings_create(const ddblock_dynamodb_options *options,
                                          const struct environment *environment)
 {
@@ -124,7 +139,10 @@ struct aws_settings *aws_settings_create(const ddblock_dynamodb_options *options
     settings->base.environment = (struct environment){copy_get, settings, NULL};
     ok = copy_options(&settings->base.options);
     for (size_t i = 0; i < NAMES; i++) {
-        ok = copy_value(environment_get(environment, names[i]), &settings->values[i]) && ok;
+        const char *value = options->environment != NULL ? find_in(options->environment, names[i])
+                                                         : environment_get(environment, names[i]);
+
+        ok = copy_value(value, &settings->values[i]) && ok;
     }
     if (settings->values[HOME] == NULL && environment->find_home != NULL) {
         settings->values[HOME] = environment->find_home();

@@ -86,10 +86,10 @@ static CURLcode keep_block(const char *label, const unsigned char *der, long siz
     return certificate->subject != NULL ? CURLE_OK : CURLE_SSL_CACERT_BADFILE;
 }
 
-/* As with OpenSSL's own reader, a damaged block makes the whole file unusable. */
-static CURLcode read_file(const char *path, struct ca_certificate **ret_first)
+/* Reads and frees a file, which may be NULL. As with OpenSSL's own reader, a damaged block makes
+ * the whole file unusable. */
+static CURLcode read_file(BIO *file, struct ca_certificate **ret_first)
 {
-    BIO *file = openssl.BIO_new_file(path, "re");
     CURLcode code = file != NULL ? CURLE_OK : CURLE_SSL_CACERT_BADFILE;
     struct ca_certificate *first = NULL;
     struct ca_certificate **last = &first;
@@ -145,6 +145,33 @@ static struct ca_certificate *read_plain_file(const char *path)
     return first;
 }
 
+/* Reads the certificates of the file, followed by those of the text. */
+static CURLcode read_bundle(const struct ca_bundle *bundle, bool is_file,
+                            struct ca_certificate **ret_first)
+{
+    struct ca_certificate *first = NULL;
+    struct ca_certificate **last = &first;
+    CURLcode code = CURLE_OK;
+
+    if (bundle->path != NULL) {
+        first = is_file ? read_plain_file(bundle->path) : NULL;
+        code =
+            first != NULL ? CURLE_OK : read_file(openssl.BIO_new_file(bundle->path, "re"), &first);
+    }
+    while (*last != NULL) {
+        last = &(*last)->next;
+    }
+    if (code == CURLE_OK && bundle->text.size > 0) {
+        code = read_file(openssl.BIO_new_mem_buf(bundle->text.data, (int)bundle->text.size), last);
+    }
+    if (code == CURLE_OK) {
+        *ret_first = first;
+    } else {
+        free_certificates(first);
+    }
+    return code;
+}
+
 static bool is_unchanged(const struct stat *before, const struct stat *now)
 {
     return before->st_ino == now->st_ino && before->st_size == now->st_size &&
@@ -159,15 +186,14 @@ static CURLcode refresh(struct ca_bundle *bundle)
 {
     struct ca_certificate *first = NULL;
     struct stat now = {0};
-    bool is_file = stat(bundle->path, &now) == 0 && S_ISREG(now.st_mode);
+    bool is_file = bundle->path != NULL && stat(bundle->path, &now) == 0 && S_ISREG(now.st_mode);
     CURLcode code;
 
     if (bundle->first != NULL && (!is_file || is_unchanged(&bundle->read_from, &now))) {
         return CURLE_OK;
     }
     (void)openssl.ERR_set_mark();
-    first = is_file ? read_plain_file(bundle->path) : NULL;
-    code = first != NULL ? CURLE_OK : read_file(bundle->path, &first);
+    code = read_bundle(bundle, is_file, &first);
     (void)openssl.ERR_pop_to_mark();
     if (code == CURLE_OK) {
         free_certificates(bundle->first);

@@ -358,7 +358,7 @@ static void close_libcurl(struct client *client)
     } else {
         http_curl_sockets_close_all(&client->origin.sockets);
     }
-    ca_bundle_finish(&client->origin.trust.bundle);
+    http_curl_trust_finish(&client->origin.trust);
     http_curl_clear_errors();
     http_curl_let_sigpipe(&signals);
 }
@@ -471,8 +471,9 @@ ddblock_status http_curl_open(const struct http_curl_options *options,
         goto out;
     }
     http_curl_init();
-    http_curl_trust_init(&client->origin.trust, client->origin.ca_file, client->origin.no_proxy);
-    if (!make_transfers(client, options->max_connections) || !make_multi(client)) {
+    if (!http_curl_trust_init(&client->origin.trust, client->origin.ca_file, options->ca_runtime,
+                              client->origin.no_proxy) ||
+        !make_transfers(client, options->max_connections) || !make_multi(client)) {
         status = status_set(error, DDBLOCK_NO_MEMORY, "out of memory for libcurl");
         goto out;
     }

@@ -2,6 +2,7 @@
 #ifndef NET_HTTP_CURL_H
 #define NET_HTTP_CURL_H
 
+#include "net/ca_runtime.h"
 #include "net/http.h"
 
 enum { HTTP_CURL_CONNECTIONS_MAX = 1024 };
@@ -10,6 +11,7 @@ struct http_curl_options {
     const char *url;          /* http or https, host, port; no path but "/" */
     const char *ca_file;      /* PEM; NULL: the system's */
     uint32_t max_connections; /* 1 … 1024; the caller never has more requests in flight */
+    struct ca_runtime ca_runtime;
 };
 
 /* Opens a client, without sending anything. Only one thread at a time may use the client, but any

@@ -97,13 +97,32 @@ bool http_curl_has_proxy(const char *prefix)
 /* libcurl calls CURLOPT_SSL_CTX_FUNCTION for a proxy's TLS too, and we cannot tell the two apart.
  * The CA file is not meant for the proxy, so certificates are not loaded on demand if there is an
  * HTTPS proxy. */
-void http_curl_trust_init(struct http_curl_trust *trust, const char *ca_file, bool no_proxy)
+bool http_curl_trust_init(struct http_curl_trust *trust, const char *ca_file,
+                          struct ca_runtime runtime, bool no_proxy)
 {
+    const char *system_file = http_curl_ca_file(NULL);
+
     *trust = (struct http_curl_trust){
-        .bundle.path = http_curl_ca_file(ca_file),
+        .bundle.path = ca_file,
         .is_default = ca_file == NULL,
         .on_demand = ca_bundle_is_supported() && (no_proxy || !http_curl_has_proxy("https:")),
     };
+    /* libcurl itself takes certificates from memory only since 7.77, and then ignores the CA file:
+     * https://curl.se/libcurl/c/CURLOPT_CAINFO_BLOB.html. */
+    if (trust->on_demand ? trust->is_default : http_curl_is_since(0x074D00)) {
+        ca_runtime_combine(runtime, &system_file, !trust->on_demand, &trust->text);
+    }
+    if (trust->is_default) {
+        trust->bundle.path = system_file;
+        trust->bundle.text = buffer_bytes(&trust->text);
+    }
+    return buffer_ok(&trust->text);
+}
+
+void http_curl_trust_finish(struct http_curl_trust *trust)
+{
+    ca_bundle_finish(&trust->bundle);
+    buffer_finish(&trust->text);
 }
 
 /* From 8.21 on, libcurl replaces a CA file or CA path of NULL by its built-in default
@@ -150,6 +169,15 @@ static bool trust_whole_file(CURL *easy, const struct http_curl_trust *trust)
      * in the downloads has no default for it. The result is ignored, because a libcurl
      * without proxy support refuses the option. */
     (void)curl_easy_setopt(easy, CURLOPT_PROXY_CAINFO, http_curl_ca_file(NULL));
+    if (trust->text.size > 0) {
+        struct curl_blob blob = {trust->text.data, trust->text.size, CURL_BLOB_NOCOPY};
+
+        /* Not every TLS library supports blobs. The others keep using the files. */
+        (void)curl_easy_setopt(easy, CURLOPT_PROXY_CAINFO_BLOB, &blob);
+        if (trust->is_default) {
+            (void)curl_easy_setopt(easy, CURLOPT_CAINFO_BLOB, &blob);
+        }
+    }
     return ok;
 }
 

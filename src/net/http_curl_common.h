@@ -8,6 +8,7 @@
 
 #include "base/buffer.h"
 #include "net/ca_bundle.h"
+#include "net/ca_runtime.h"
 
 /* Sets an option, and clears ok if that fails or easy is NULL. The caller checks ok once, after the
  * last option. */
@@ -25,15 +26,20 @@ const char *http_curl_ca_file(const char *ca_file);
 /* Whether the environment names a proxy whose URL begins with this prefix. */
 bool http_curl_has_proxy(const char *prefix);
 
-/* The certificates that connections trust. Free the bundle with ca_bundle_finish(). */
+/* The certificates that connections trust. */
 struct http_curl_trust {
     struct ca_bundle bundle;
-    bool is_default; /* no CA file was given */
-    bool on_demand;  /* if false, libcurl reads the CA file itself */
+    struct buffer text; /* the result of ca_runtime_combine() */
+    bool is_default;    /* no CA file was given */
+    bool on_demand;     /* if false, libcurl reads the CA file itself */
 };
 
-/* Call it after http_curl_init(). ca_file is not copied; NULL means the system's CA file. */
-void http_curl_trust_init(struct http_curl_trust *trust, const char *ca_file, bool no_proxy);
+/* Call it after http_curl_init(). ca_file is not copied; NULL means the system's CA file
+ * and the runtime's certificates. False if there is no memory. */
+bool http_curl_trust_init(struct http_curl_trust *trust, const char *ca_file,
+                          struct ca_runtime runtime, bool no_proxy);
+
+void http_curl_trust_finish(struct http_curl_trust *trust);
 
 /* Sets the minimum TLS version and the trusted certificates. False if there is no memory. */
 bool http_curl_set_tls(CURL *easy, struct http_curl_trust *trust);

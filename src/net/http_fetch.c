@@ -110,7 +110,8 @@ static bool prepare(struct fetch *fetch)
     bool ok = headers != NULL;
 
     http_curl_init();
-    http_curl_trust_init(&fetch->trust, fetch->request->ca_file, fetch->request->no_proxy);
+    ok &= http_curl_trust_init(&fetch->trust, fetch->request->ca_file, fetch->request->ca_runtime,
+                               fetch->request->no_proxy);
     fetch->easy = curl_easy_init();
     HTTP_CURL_SET(ok, fetch->easy, CURLOPT_HTTPHEADER, headers);
     ok &= http_curl_restrict(fetch->easy);
@@ -228,7 +229,7 @@ enum http_result http_fetch(const struct http_fetch *request, struct http_fetche
     if (!fetch.left) {
         curl_easy_cleanup(fetch.easy);
     }
-    ca_bundle_finish(&fetch.trust.bundle);
+    http_curl_trust_finish(&fetch.trust);
     http_curl_clear_errors();
     http_curl_let_sigpipe(&signals);
     buffer_finish(&fetch.headers.text);

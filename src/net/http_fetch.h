@@ -8,6 +8,7 @@
 #include <stdatomic.h>
 
 #include "base/buffer.h"
+#include "net/ca_runtime.h"
 #include "net/http.h"
 #include "wire/url.h"
 
@@ -18,6 +19,7 @@ struct http_fetch {
     const char *const *headers; /* "Name: value" lines, ended by NULL; may be NULL */
     struct bytes body;          /* none if it is empty */
     const char *ca_file;        /* PEM; NULL: the system's */
+    struct ca_runtime ca_runtime;
     int64_t connect_timeout_ms;
     int64_t timeout_ms; /* for the whole request */
     bool no_proxy;      /* ignore any proxy in the environment */

@@ -21,7 +21,8 @@ int http_case_without_proxies(void **state)
 
 void http_case_open_client(struct http_case *c, const char *url, const char *ca_file)
 {
-    const struct http_curl_options options = {url, ca_file, CONNECTIONS};
+    const struct http_curl_options options = {
+        .url = url, .ca_file = ca_file, .max_connections = CONNECTIONS};
     ddblock_error error = {0};
 
     if (http_curl_open(&options, &c->client, &error) != DDBLOCK_OK) {

@@ -3,13 +3,19 @@
 from __future__ import annotations
 
 import ctypes
+import functools
+import importlib.util
+import os
 import sys
+from contextlib import suppress
 from typing import Any
 
 from . import _native as native
 from ._errors import Error, error_of
 from ._options import Fields
 from ._threads import Worker
+
+_CA_SIZE_MAX = 4 * 1024 * 1024  # the library's limit for ca_fallback
 
 
 class SessionCredentials:
@@ -65,6 +71,24 @@ class SessionCredentials:
                 for name, text in self._keys.items():
                     setattr(call.result.contents, name, text)
                 call.status = native.OK
+
+
+@functools.cache
+def _roots_of_boto3() -> bytes | None:
+    """Returns certifi's roots, or else botocore's, as boto3 does (botocore/httpsession.py)."""
+    for package in "certifi", "botocore":
+        # The package or its file may be missing. find_spec raises ValueError for a mocked one.
+        with suppress(ImportError, ValueError, OSError):
+            spec = importlib.util.find_spec(package)
+            if spec is not None and spec.origin is not None:
+                with open(os.path.join(os.path.dirname(spec.origin), "cacert.pem"), "rb") as file:
+                    return file.read(_CA_SIZE_MAX)
+    return None
+
+
+def dynamodb_options(**fields: Any) -> native.DynamodbOptions:
+    """Returns the library's options, with boto3's roots for a system that has no certificates."""
+    return native.DynamodbOptions(**fields, ca_fallback=_roots_of_boto3())
 
 
 def refuse_under_moto() -> None:

@@ -109,6 +109,9 @@ class DynamodbOptions(Options):
         ("profile", c_char_p),
         ("credentials", c_void_p),
         ("credentials_user", c_void_p),
+        ("ca_extra", c_char_p),
+        ("ca_fallback", c_char_p),
+        ("environment", c_void_p),
     )
 
 

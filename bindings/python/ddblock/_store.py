@@ -92,7 +92,7 @@ def _open_file(options: native.FileOptions, store: ctypes.c_void_p) -> None:
 def _opener(kind: str, place: Fields) -> Opener:
     def open_store(hooks: Fields, store: ctypes.c_void_p) -> None:
         if kind == "dynamodb":
-            call(lib.ddblock_store_open_dynamodb, native.DynamodbOptions(**place, **hooks), store)
+            call(lib.ddblock_store_open_dynamodb, _aws.dynamodb_options(**place, **hooks), store)
         elif kind == "file":
             _open_file(native.FileOptions(**place, **hooks), store)
         else:
@@ -184,7 +184,7 @@ class Store:
 
         def create(_: Connection) -> None:
             with closing(_aws.SessionCredentials(self._session)) as credentials:
-                place = native.DynamodbOptions(**self._place, **credentials.start())
+                place = _aws.dynamodb_options(**self._place, **credentials.start())
                 call(lib.ddblock_table_create, place, table)
 
         self._call(create)

@@ -2,6 +2,9 @@
 
 import json
 import os
+import shutil
+import subprocess
+import sys
 import uuid
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
@@ -60,6 +63,31 @@ def test_creating_a_table_retries_each_request(start: Callable[..., Program]) ->
     client = boto3.client("dynamodb", region_name=os.environ["AWS_REGION"])
     ttl = client.describe_time_to_live(TableName=name)["TimeToLiveDescription"]
     assert ttl["TimeToLiveStatus"] == "ENABLED"
+
+
+@pytest.mark.parametrize("package", ["certifi", "botocore"])
+def test_the_roots_of_boto3_count_only_if_the_system_has_none(
+    tls_front: Callable[..., dict[str, str]], tmp_path: Path, package: str
+) -> None:
+    slim = ["unshare", "-rm", "sh", "-c", 'mount -t tmpfs -o ro none /etc/ssl && exec "$@"', "sh"]
+    if subprocess.call([*slim, "true"]) != 0:
+        pytest.skip("it needs a mount namespace")
+    secret = {"secret": os.environ["AWS_SECRET_ACCESS_KEY"]}
+    front = tls_front({os.environ["AWS_ACCESS_KEY_ID"]: secret})
+    # No real root signs a test's certificate, so a fake package has botocore's roots and ours.
+    (tmp_path / package).mkdir()
+    (tmp_path / package / "__init__.py").touch()
+    roots = shutil.copy(Path(botocore.__file__).with_name("cacert.pem"), tmp_path / package)
+    with open(roots, "a") as file:
+        file.write(Path(front["ca_file"]).read_text())
+    source = (
+        f"import ddblock; s = ddblock.dynamodb('t{uuid.uuid4()}', endpoint={front['endpoint']!r}); "
+        "s.create_table(); s.show('a')"
+    )
+    command = [sys.executable, "-S", "-c", source]
+    env = {**os.environ, "PYTHONPATH": f"{tmp_path}:{Path(ddblock.__file__).parent.parent}"}
+    subprocess.check_call(slim + command, env=env)
+    assert b"certificate problem" in subprocess.run(command, env=env, capture_output=True).stderr
 
 
 def test_a_session_gives_credentials_and_region(

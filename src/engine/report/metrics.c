@@ -128,6 +128,11 @@ static bool is_waiting(const struct machine *machine)
            !machine->giving_back;
 }
 
+static bool is_sweeping(enum machine_state state)
+{
+    return state == STATE_SWEEPING || state == STATE_SWEEP_WAIT;
+}
+
 struct metrics_before metrics_before(const struct machine *machine)
 {
     return (struct metrics_before){
@@ -269,6 +274,8 @@ void metrics_step(ddblock_metrics *metrics, const struct metrics_before *before,
     /* Unsigned arithmetic wraps, so this works for a decrease too. */
     set(&metrics->locks_held, metrics->locks_held + is_held(machine) - before->held);
     set(&metrics->locks_waiting, metrics->locks_waiting + is_waiting(machine) - before->waiting);
+    set(&metrics->locks_sweeping,
+        metrics->locks_sweeping + is_sweeping(machine->state) - is_sweeping(before->state));
     if (before->state == STATE_IDLE && machine->state != STATE_ENDED) {
         metrics_add(&metrics->acquisitions);
     }

@@ -33,6 +33,7 @@ ddblock_status dynamodb_link_open(const ddblock_dynamodb_options *options,
     }
     http.url = aws_session_url(link.session);
     http.ca_file = aws_session_ca_file(link.session);
+    http.ca_runtime = (struct ca_runtime){options->ca_extra, options->ca_fallback};
     status = http_curl_open(&http, &link.client, error);
     if (status != DDBLOCK_OK) {
         dynamodb_link_close(&link, false);

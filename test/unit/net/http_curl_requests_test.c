@@ -191,11 +191,11 @@ TEST(options_are_checked)
         struct http_curl_options options;
         const char *words;
     } wrong[] = {
-        {{"http://a/b", NULL, 1}, "path"},
-        {{"http://me:hunter2@a", NULL, 1}, "password"},
-        {{"http://a", "/nonexistent/ca.pem", 1}, "/nonexistent/ca.pem"},
-        {{"http://a", NULL, 0}, "1 to 1024"},
-        {{"http://a", NULL, 1025}, "1 to 1024"},
+        {{"http://a/b", NULL, 1, {0}}, "path"},
+        {{"http://me:hunter2@a", NULL, 1, {0}}, "password"},
+        {{"http://a", "/nonexistent/ca.pem", 1, {0}}, "/nonexistent/ca.pem"},
+        {{"http://a", NULL, 0, {0}}, "1 to 1024"},
+        {{"http://a", NULL, 1025, {0}}, "1 to 1024"},
     };
 
     for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
