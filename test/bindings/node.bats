@@ -16,5 +16,5 @@ setup() {
 }
 
 @test "stores, inspection, and work without the addon" {
-    node_test stores show fallback
+    node_test stores show fallback idle
 }

@@ -4,16 +4,20 @@
 const { clearInterval, setInterval } = require("timers"); /* These stay real if a test fakes the global timers. */
 const { promisify } = require("util");
 
+const { ClientHandle, connectionFor } = require("./connection.js");
 const { errorOf, outcomeOf, thrownError, warnOnce } = require("./errors.js");
 const { EVENT, soon } = require("./life.js");
 const { loadAddon } = require("./native.js");
 const { placeOf } = require("./place.js");
-const { optionsWithCredentials, storeFor } = require("./store.js");
+const { optionsWithCredentials } = require("./store.js");
 
 /* The library has no event for a table that does not answer, so a waiter checks for that at this interval. */
 const UNANSWERED_CHECK_MS = 1000;
 
-class Handle {}
+/* The library has one status for many failures, so these kinds are recognised by their messages. */
+const NO_DESCRIPTORS = /too many open files|no file descriptor/i;
+const UNTRUSTED = /certificate problem.*(issuer|self.signed)/;
+const UNREACHABLE = /cannot reach|no reply from/;
 
 /* Returns the value that goes with an event of the addon: see EVENT in life.js. */
 function valueOf(event, status, message, token)
@@ -66,7 +70,7 @@ class LibraryLock
     reportsExpiry = true;
     #library;
     #options;
-    #handle; /* the addon's client, once started; this reference keeps it from being collected */
+    #handle; /* the ClientHandle, once started */
     #failed = false; /* the acquisition failed before it reached the library */
     #unansweredCheck;
 
@@ -82,9 +86,17 @@ class LibraryLock
     /* The addon calls this for each event. */
     take(event, status, message, token, holder)
     {
-        const value = valueOf(event, status, message, token);
+        const value = valueOf(event, status, message && this.#library.explain(message), token);
 
         clearInterval(this.#unansweredCheck);
+        if (event === EVENT.NOT_ACQUIRED)
+        {
+            this.#handle.connection?.sightings.add(idOf(this.config), this.#options);
+        }
+        if (event === EVENT.NOT_ACQUIRED || event === EVENT.RELEASED)
+        {
+            this.#handle.end();
+        }
         this.tell(event, holder === undefined ? value : Object.assign(value, { holder }));
     }
 
@@ -119,8 +131,10 @@ class LibraryLock
         try
         {
             const handle = this.#library.currentHandle();
-            loadAddon().acquire(handle, this, ...idOf(this.config), this.#options);
+            const client = handle.begin();
+
             this.#handle = handle;
+            loadAddon().acquire(client, this, ...idOf(this.config), this.#options);
             if (this.#options.waitMs > 0)
             {
                 this.#unansweredCheck = setInterval(() => this.#warnIfUnanswered(), UNANSWERED_CHECK_MS).unref();
@@ -128,7 +142,9 @@ class LibraryLock
         }
         catch (error)
         {
-            this.#fail(error.status === undefined ? thrownError(error) : error);
+            this.#handle?.end();
+            this.#handle = undefined;
+            this.#fail(error.status === undefined ? this.#library.errorFrom(error) : error);
         }
     }
 
@@ -140,7 +156,7 @@ class LibraryLock
         if (cause !== undefined && !this.#library.hasWarned)
         {
             this.#library.hasWarned = true;
-            warnOnce(`${cause}; still trying`);
+            warnOnce(`${this.#library.explain(cause)}; still trying`);
         }
     }
 
@@ -189,7 +205,7 @@ class LibraryLock
 
     async ensure(ms)
     {
-        const [status, message] = await loadAddon().ensure(this, ms);
+        const [status, message] = await this.#handle.use(() => loadAddon().ensure(this, ms));
 
         if (status !== "OK")
         {
@@ -223,8 +239,8 @@ class Library
     #config;
     #options;
     #place; /* region, endpoint and credentials; undefined for a lock file or memory */
-    #store;
     #handle;
+    #closed = false;
 
     /* Throws if the library refuses the options. */
     constructor(config, options)
@@ -253,24 +269,43 @@ class Library
     #open(place)
     {
         const { store, dynamodb } = this.#config;
-        const handle = new Handle();
-        const addon = loadAddon();
 
+        loadAddon(); /* Its error is not one of the library, and must not be converted. */
         try
         {
-            this.#store = store ?? storeFor(dynamodb, place, this.#table);
-            addon.openClient(handle, this.#store, this.#options);
+            this.#handle = new ClientHandle(store ?? connectionFor(dynamodb, place, this.#table), this.#options);
         }
         catch (error)
         {
-            throw thrownError(error);
+            throw this.errorFrom(error);
         }
         this.#place = place;
-        this.#handle = handle;
+        place?.readAgent?.().warnings.forEach(warnOnce);
     }
 
-    /* Returns the addon's client, and first opens a new one if the endpoint or region has changed: with SDK 2, a
-     * program may call service.setEndpoint at any time. Locks that were acquired earlier keep the old client. */
+    /* Adds a remedy to a message of the library, if the failure may come from a difference between us and the SDK. */
+    explain(message)
+    {
+        if (this.#config.store === undefined && NO_DESCRIPTORS.test(message))
+        {
+            return `${message}; each "dynamodb" object in use needs up to ten descriptors, so create it once and ` +
+                "share it between lock clients";
+        }
+        return [
+            message,
+            UNTRUSTED.test(message) && "add the server's CA to NODE_EXTRA_CA_CERTS, or to caFile or AWS_CA_BUNDLE if you use one",
+            UNREACHABLE.test(message) && this.#place?.readAgent?.().advice
+        ].filter(Boolean).join("; ");
+    }
+
+    /* Converts an error that the addon threw. */
+    errorFrom({ code, message })
+    {
+        return thrownError({ code, message: this.explain(message) });
+    }
+
+    /* Returns the ClientHandle, and first opens a new one if the endpoint or region has changed: with SDK 2, a
+     * program may call service.setEndpoint at any time. Locks that were acquired earlier keep the old one. */
     currentHandle()
     {
         if (this.opening === undefined && this.#place !== undefined)
@@ -288,15 +323,19 @@ class Library
     /* Calls the addon's show, list, break or createTable; resolves to the entries that it has read. */
     async call(action, first, second, third)
     {
+        if (this.#closed)
+        {
+            throw errorOf("CANCELLED", "the client is closed");
+        }
         const handle = this.currentHandle();
 
         try
         {
-            return await promisify(loadAddon()[action])(handle, first, second, third);
+            return await handle.use(client => promisify(loadAddon()[action])(client, first, second, third));
         }
         catch (error)
         {
-            throw thrownError(error);
+            throw this.errorFrom(error);
         }
     }
 
@@ -309,16 +348,14 @@ class Library
     /* Counters of the store, in Prometheus' text format. */
     get metrics()
     {
-        return this.#store === undefined ? "" : loadAddon().metrics(this.#store);
+        return this.#handle === undefined ? "" : loadAddon().metrics(this.#handle.store);
     }
 
     /* Call this only when no lock is held or waited for. */
     close()
     {
-        if (this.#handle !== undefined)
-        {
-            loadAddon().closeClient(this.#handle);
-        }
+        this.#closed = true;
+        this.#handle?.suspend();
     }
 }
 

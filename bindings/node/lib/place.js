@@ -2,6 +2,7 @@
  * plain options. Nothing is sent through that client: only its configuration is read. */
 "use strict";
 
+const { agentOfSdk3, settingsOf } = require("./agent.js");
 const { validationError } = require("./config.js");
 const { checkNames } = require("./options.js");
 
@@ -10,7 +11,8 @@ const TEXT_OPTIONS = ["region", "endpoint", "caFile", "profile"];
 const CREDENTIAL_OPTIONS = ["credentials", "accessKeyId", "secretAccessKey", "sessionToken", "expiration", "expireTime"];
 
 /* The options that the addon copies into ddblock_dynamodb_options. */
-const FIELDS = ["lockTable", "partitionKey", "sortKey", ...TEXT_OPTIONS, "accessKeyId", "secretAccessKey", "sessionToken"];
+const FIELDS = ["lockTable", "partitionKey", "sortKey", ...TEXT_OPTIONS, "accessKeyId", "secretAccessKey", "sessionToken",
+    "caExtra", "caFallback"];
 
 function serviceOf(dynamodb)
 {
@@ -63,6 +65,7 @@ function placeOfSdk2(service)
     return {
         region: config.region,
         endpoint: service.endpoint?.href,
+        readAgent: () => settingsOf(service.endpoint?.href, config.httpOptions?.agent, config.httpOptions),
         findCredentials: () => new Promise((resolve, reject) => config.getCredentials(
             error => (error ? reject(error) : resolve(config.credentials))
         ))
@@ -89,10 +92,13 @@ async function endpointOfSdk3(config, region)
 async function placeOfSdk3(config)
 {
     const region = await config.region();
+    const endpoint = await endpointOfSdk3(config, region);
+    const agent = await agentOfSdk3(config.requestHandler, endpoint);
 
     return {
         region,
-        endpoint: await endpointOfSdk3(config, region),
+        endpoint,
+        readAgent: () => settingsOf(endpoint, agent),
         findCredentials: () => resolveCredentials(config.credentials)
     };
 }
@@ -119,8 +125,8 @@ function placeOfOptions(options)
     };
 }
 
-/* Returns {region, endpoint, caFile, profile, findCredentials}, or a promise of it. The library finds the members that
- * are undefined itself: see docs/aws.md and docs/credentials.md. */
+/* Returns {region, endpoint, caFile, profile, findCredentials, readAgent}, or a promise of it. The library finds the
+ * members that are undefined itself: see docs/aws.md and docs/credentials.md. */
 function placeOf(dynamodb)
 {
     const service = serviceOf(dynamodb);

@@ -1,19 +1,15 @@
-/* store.js - the library's stores. Clients with the same "dynamodb" object and table share one store. The program opens
- * a lock file or a memory store itself. */
+/* store.js - opens the library's stores. connection.js opens those of tables, and the program opens a lock file or a
+ * memory store itself. */
 "use strict";
-
 
 const { loadAddon } = require("./native.js");
 const { errorOf, thrownError } = require("./errors.js");
+const { trustOptions } = require("./trust.js");
 
 class Store
 {
     fenceTable; /* the table name in the fences of a memory store, which has no lockTable */
 }
-
-/* Maps each "dynamodb" object to its stores, by region, endpoint, table and keys. The references are weak, so a store
- * is collected and closed once no client uses it. */
-const stores = new WeakMap();
 
 function millisecondsOf(instant)
 {
@@ -69,9 +65,9 @@ async function answer(weakStore, findCredentials)
 }
 
 /* The library's options for a table, without credentials. */
-function optionsOf({ findCredentials, ...place }, table)
+function optionsOf({ findCredentials, readAgent, ...place }, table)
 {
-    return { ...place, ...table };
+    return { ...place, ...table, ...trustOptions(readAgent?.().ca) };
 }
 
 /* Like optionsOf, but with the program's current credentials, for a single call. */
@@ -86,30 +82,15 @@ async function optionsWithCredentials(place, table)
     return { ...optionsOf(place, table), ...credentials };
 }
 
-function openStore(place, table)
+/* previous is the suspended store that the new one replaces, if any. */
+function openStore(place, table, previous)
 {
     const store = new Store();
     const weakStore = new WeakRef(store); /* The addon keeps the callback, which must not keep the store alive. */
     const { findCredentials } = place;
 
     loadAddon().openStore(store, optionsOf(place, table),
-        findCredentials && (() => void answer(weakStore, findCredentials)));
-    return store;
-}
-
-/* Returns the store of that table, and opens it first if necessary. */
-function storeFor(dynamodb, place, table)
-{
-    const name = JSON.stringify([place.region, place.endpoint, ...Object.values(table)]);
-    const known = stores.get(dynamodb) ?? new Map();
-    let store = known.get(name)?.deref();
-
-    if (store === undefined)
-    {
-        store = openStore(place, table);
-        known.set(name, new WeakRef(store));
-        stores.set(dynamodb, known);
-    }
+        findCredentials && (() => void answer(weakStore, findCredentials)), previous);
     return store;
 }
 
@@ -145,4 +126,4 @@ function memoryStore()
     return Object.assign(openLocalStore(undefined), { fenceTable: "ddblock-memory" }); /* as in ddblock_lock_fence */
 }
 
-module.exports = { Store, fileStore, memoryStore, optionsWithCredentials, storeFor };
+module.exports = { Store, fileStore, memoryStore, openStore, optionsWithCredentials };

@@ -54,6 +54,10 @@ struct store {
     size_t inspections; /* calls in inspect.c whose threads use the handle */
     size_t pins;        /* references to this struct; at 0 it is freed */
     struct store *next;
+    struct store **link;     /* the pointer to this store in the addon's list */
+    char **environment;      /* the variables for a table, ended by NULL */
+    ddblock_metrics earlier; /* the metrics up to the last suspension, if has_earlier is set */
+    bool has_earlier;
     uv_work_t closing;
     ddblock_store *closing_handle; /* the handle while the thread pool closes it */
     struct step leaving;
@@ -111,6 +115,17 @@ napi_value store_metrics(napi_env env, napi_callback_info info);
 void store_release(struct store *store);
 /* Drops a reference, and frees the memory with the last one. */
 void store_unpin(struct store *store);
+
+napi_value suspend_store(napi_env env, napi_callback_info info);
+napi_value suspend_is_sweeping(napi_env env, napi_callback_info info);
+napi_value suspend_export_sighting(napi_env env, napi_callback_info info);
+napi_value suspend_import_sighting(napi_env env, napi_callback_info info);
+/* Gives a new store the environment and metrics of the suspended store that it replaces. If
+ * previous is NULL, it gets the current environment. False if there is no memory. */
+bool suspend_inherit(struct store *store, const struct store *previous);
+void suspend_wipe_environment(struct store *store);
+/* Gets the metrics of a store together with those that it has replaced. False if there are none. */
+bool suspend_total_metrics(const struct store *store, ddblock_metrics *ret_metrics);
 
 napi_value credentials_give(napi_env env, napi_callback_info info);
 /* If ask is a function, makes the library call it for credentials. */

@@ -22,7 +22,7 @@ static bool read_option(napi_env env, napi_value value, enum option_kind kind, v
     double number = 0;
 
     if (kind == OPTION_TEXT) {
-        return values_string(env, value, field);
+        return values_option_string(env, value, field);
     }
     if (!values_check(env, napi_coerce_to_number(env, value, &converted)) ||
         !values_check(env, napi_get_value_double(env, converted, &number))) {

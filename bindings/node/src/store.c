@@ -6,16 +6,15 @@
 
 void store_unpin(struct store *store)
 {
-    struct store **link = &store->addon->stores;
-
     store->pins--;
     if (store->pins > 0) {
         return;
     }
-    while (*link != store) {
-        link = &(*link)->next;
+    *store->link = store->next;
+    if (store->next != NULL) {
+        store->next->link = store->link;
     }
-    *link = store->next;
+    suspend_wipe_environment(store);
     credentials_wipe(&store->credentials);
     (void)pthread_cond_destroy(&store->changed);
     (void)pthread_mutex_destroy(&store->mutex);
@@ -71,6 +70,10 @@ static struct store *create_store(struct addon *addon)
     if (store != NULL) {
         store->addon = addon;
         store->next = addon->stores;
+        if (store->next != NULL) {
+            store->next->link = &store->next;
+        }
+        store->link = &addon->stores;
         addon->stores = store;
         store->users = 1;
         store->pins = 1;
@@ -80,26 +83,33 @@ static struct store *create_store(struct addon *addon)
     return store;
 }
 
-/* openStore(object, options, ask): opens a table as a store, and attaches it to object. ask is an
- * optional function that provides credentials. */
+/* openStore(object, options, ask, previous): opens a table as a store, and attaches it to object.
+ * ask is an optional function that provides credentials. previous is the suspended store that this
+ * one replaces, if any. */
 napi_value store_open(napi_env env, napi_callback_info info)
 {
     struct addon *addon = NULL;
     struct store *store = NULL;
-    napi_value arguments[3];
+    struct store *previous = NULL;
+    napi_valuetype type = napi_undefined;
+    napi_value arguments[4];
     ddblock_dynamodb_options options;
     ddblock_error error = {.status = DDBLOCK_NO_MEMORY, .message = "no memory for a store"};
 
     ddblock_dynamodb_options_init(&options);
-    if (!addon_get(env, &addon) || !values_arguments(env, info, 3, arguments) ||
+    if (!addon_get(env, &addon) || !values_arguments(env, info, 4, arguments) ||
+        !values_check(env, napi_typeof(env, arguments[3], &type)) ||
+        (type != napi_undefined &&
+         !values_unwrap(env, arguments[3], WRAPPED_STORE, (void **)&previous)) ||
         !options_read(env, arguments[1], DYNAMODB_OPTIONS, &options)) {
         goto out;
     }
     store = create_store(addon);
-    if (store == NULL) {
+    if (store == NULL || !suspend_inherit(store, previous)) {
         (void)values_throw(env, &error);
         goto out;
     }
+    options.environment = (const char *const *)store->environment;
     if (!credentials_ask_javascript(env, store, arguments[2], &options)) {
         goto out;
     }
@@ -165,8 +175,8 @@ napi_value store_metrics(napi_env env, napi_callback_info info)
     char *text;
 
     if (!values_arguments(env, info, 1, &argument) ||
-        !values_unwrap(env, argument, WRAPPED_STORE, (void **)&store) || store->handle == NULL ||
-        ddblock_store_metrics(store->handle, &metrics) != DDBLOCK_OK) {
+        !values_unwrap(env, argument, WRAPPED_STORE, (void **)&store) ||
+        !suspend_total_metrics(store, &metrics)) {
         return NULL;
     }
     size = ddblock_metrics_prometheus(&metrics, NULL, 0);

@@ -8,6 +8,9 @@
  * bytes) and the size of a session token (a few thousand bytes, with no documented limit). */
 enum { TEXT_BYTES_MAX = 64 * 1024 };
 
+/* The library checks the size of each option. This is its limit for the longest, ca_extra. */
+enum { OPTION_BYTES_MAX = 4 * 1024 * 1024 };
+
 /* These random tags keep an object of another addon from being taken for one of ours. */
 static const napi_type_tag TAGS[] = {
     [WRAPPED_STORE] = {0x6c1f54a8a0f94e1b, 0x9d3a7c52e8b04f61},
@@ -62,7 +65,7 @@ bool values_unwrap(napi_env env, napi_value object, enum wrapped kind, void **re
     return values_check(env, napi_unwrap(env, object, ret_pointer));
 }
 
-bool values_string(napi_env env, napi_value value, char **ret_text)
+static bool copy_string(napi_env env, napi_value value, size_t size_max, char **ret_text)
 {
     napi_valuetype type = napi_undefined;
     size_t size = 0;
@@ -77,7 +80,7 @@ bool values_string(napi_env env, napi_value value, char **ret_text)
     if (!values_check(env, napi_get_value_string_utf8(env, value, NULL, 0, &size))) {
         return false;
     }
-    text = size <= TEXT_BYTES_MAX ? malloc(size + 1) : NULL;
+    text = size <= size_max ? malloc(size + 1) : NULL;
     if (text == NULL) {
         (void)napi_throw_range_error(env, "INVALID", "a string is too long");
         return false;
@@ -94,6 +97,16 @@ bool values_string(napi_env env, napi_value value, char **ret_text)
     }
     *ret_text = text;
     return true;
+}
+
+bool values_string(napi_env env, napi_value value, char **ret_text)
+{
+    return copy_string(env, value, TEXT_BYTES_MAX, ret_text);
+}
+
+bool values_option_string(napi_env env, napi_value value, char **ret_text)
+{
+    return copy_string(env, value, OPTION_BYTES_MAX, ret_text);
 }
 
 void values_wipe(char **text)

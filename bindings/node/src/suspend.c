@@ -1,0 +1,191 @@
+/* suspend.c - closes the idle store of a table, and keeps what the store that replaces it needs:
+ * the environment, the metrics and the sightings. lib/connection.js decides when. */
+#include <stdlib.h>
+#include <string.h>
+#include <sys/auxv.h>
+#include <unistd.h>
+
+#include "values.h"
+
+static bool is_for_aws(const char *variable)
+{
+    return strncmp(variable, "AWS_", 4) == 0 || strncmp(variable, "HOME=", 5) == 0;
+}
+
+void suspend_wipe_environment(struct store *store)
+{
+    for (char **variable = store->environment; variable != NULL && *variable != NULL; variable++) {
+        values_wipe(variable);
+    }
+    free((void *)store->environment);
+}
+
+/* A program may change the environment between two clients, to give them different credentials. So
+ * a store must be reopened with the variables of its first opening. As with secure_getenv(3), a
+ * set-uid program has none. */
+bool suspend_inherit(struct store *store, const struct store *previous)
+{
+    char **from = previous != NULL ? previous->environment : environ;
+    size_t count = 0;
+
+    if (previous != NULL) {
+        store->earlier = previous->earlier;
+        store->has_earlier = previous->has_earlier;
+    }
+    while (from != NULL && from[count] != NULL && getauxval(AT_SECURE) == 0) {
+        count++;
+    }
+    store->environment = (char **)calloc(count + 1, sizeof(char *));
+    for (size_t i = 0, kept = 0; store->environment != NULL && i < count; i++) {
+        if (from[i] != NULL && is_for_aws(from[i])) {
+            store->environment[kept] = strdup(from[i]);
+            if (store->environment[kept++] == NULL) {
+                return false;
+            }
+        }
+    }
+    return store->environment != NULL;
+}
+
+static uint64_t least(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
+/* Returns the least heartbeat margin that these metrics have for a minute. */
+static uint64_t margin_in(const ddblock_metrics *metrics, uint64_t minute)
+{
+    if (minute == metrics->heartbeat_minute) {
+        return metrics->heartbeat_margin_us;
+    }
+    return minute + 1 == metrics->heartbeat_minute ? metrics->heartbeat_margin_before_us
+                                                   : UINT64_MAX;
+}
+
+/* All metrics are 64-bit numbers, and all but the heartbeat margins can be added. */
+static void add_metrics(ddblock_metrics *sum, const ddblock_metrics *earlier)
+{
+    const ddblock_metrics now = *sum;
+
+    for (size_t i = 0; i < sizeof(*sum) / sizeof(uint64_t); i++) {
+        ((uint64_t *)sum)[i] += ((const uint64_t *)earlier)[i];
+    }
+    sum->heartbeat_minute = now.heartbeat_minute;
+    sum->heartbeat_margin_min_us =
+        least(now.heartbeat_margin_min_us, earlier->heartbeat_margin_min_us);
+    sum->heartbeat_margin_us =
+        least(now.heartbeat_margin_us, margin_in(earlier, now.heartbeat_minute));
+    sum->heartbeat_margin_before_us =
+        least(now.heartbeat_margin_before_us, margin_in(earlier, now.heartbeat_minute - 1));
+}
+
+bool suspend_total_metrics(const struct store *store, ddblock_metrics *ret_metrics)
+{
+    struct timespec now = {0};
+
+    if (store->handle == NULL && store->has_earlier) {
+        (void)clock_gettime(CLOCK_BOOTTIME, &now); /* the library's clock */
+        *ret_metrics = (ddblock_metrics){
+            .heartbeat_minute = (uint64_t)now.tv_sec / 60,
+            .heartbeat_margin_min_us = UINT64_MAX,
+            .heartbeat_margin_us = UINT64_MAX,
+            .heartbeat_margin_before_us = UINT64_MAX,
+        };
+    } else if (ddblock_store_metrics(store->handle, ret_metrics) != DDBLOCK_OK) {
+        return false;
+    }
+    if (store->has_earlier) {
+        add_metrics(ret_metrics, &store->earlier);
+    }
+    return true;
+}
+
+/* Reads the arguments, and returns the store in the first. Returns NULL if that store is closed, or
+ * is about to be closed by end.c. */
+static struct store *open_store(napi_env env, napi_callback_info info, size_t count,
+                                napi_value *ret_arguments)
+{
+    struct store *store = NULL;
+
+    if (!values_arguments(env, info, count, ret_arguments) ||
+        !values_unwrap(env, ret_arguments[0], WRAPPED_STORE, (void **)&store)) {
+        return NULL;
+    }
+    return store->handle != NULL && !store->addon->ended ? store : NULL;
+}
+
+/* isSweeping(store): whether the store still cleans up after a request that got no reply. */
+napi_value suspend_is_sweeping(napi_env env, napi_callback_info info)
+{
+    napi_value argument = NULL;
+    napi_value result = NULL;
+    const struct store *store = open_store(env, info, 1, &argument);
+    ddblock_metrics metrics = {0};
+
+    if (store != NULL) {
+        (void)ddblock_store_metrics(store->handle, &metrics);
+    }
+    (void)napi_get_boolean(env, metrics.locks_sweeping > 0, &result);
+    return result;
+}
+
+/* suspendStore(store): closes a store that has no client, inspection or sweep. Such a store has no
+ * request to wait for. The thread pool would free the descriptors too late for a burst of new
+ * stores. */
+napi_value suspend_store(napi_env env, napi_callback_info info)
+{
+    napi_value argument = NULL;
+    struct store *store = open_store(env, info, 1, &argument);
+    ddblock_metrics metrics;
+
+    if (store != NULL && suspend_total_metrics(store, &metrics)) {
+        store->earlier = metrics;
+        store->has_earlier = true;
+        credentials_refuse(store);
+        ddblock_store_close(store->handle);
+        store->handle = NULL;
+        credentials_wipe(&store->credentials);
+    }
+    return NULL;
+}
+
+/* exportSighting(store, partition, sort): returns a text, or undefined if there is no sighting. */
+napi_value suspend_export_sighting(napi_env env, napi_callback_info info)
+{
+    napi_value arguments[3];
+    napi_value result = NULL;
+    const struct store *store = open_store(env, info, 3, arguments);
+    char text[DDBLOCK_SIGHTING_SIZE];
+    char *copies[2] = {0};
+    ddblock_id id = {0};
+
+    if (store != NULL && values_key(env, arguments[1], &id.partition, &copies[0]) &&
+        values_key(env, arguments[2], &id.sort, &copies[1]) &&
+        ddblock_sighting_export(store->handle, &id, text, sizeof(text), NULL) == DDBLOCK_OK) {
+        result = values_text(env, text);
+        explicit_bzero(text, sizeof(text));
+    }
+    free(copies[0]);
+    free(copies[1]);
+    return result;
+}
+
+/* importSighting(store, partition, sort, text): if this fails, a waiter only waits longer. */
+napi_value suspend_import_sighting(napi_env env, napi_callback_info info)
+{
+    napi_value arguments[4];
+    const struct store *store = open_store(env, info, 4, arguments);
+    char *text = NULL;
+    char *copies[2] = {0};
+    ddblock_id id = {0};
+
+    if (store != NULL && values_key(env, arguments[1], &id.partition, &copies[0]) &&
+        values_key(env, arguments[2], &id.sort, &copies[1]) &&
+        values_string(env, arguments[3], &text) && text != NULL) {
+        (void)ddblock_sighting_import(store->handle, &id, text, NULL);
+    }
+    values_wipe(&text);
+    free(copies[0]);
+    free(copies[1]);
+    return NULL;
+}

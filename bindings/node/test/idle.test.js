@@ -1,0 +1,107 @@
+/* idle.test.js - what a client keeps while many others come and go. */
+"use strict";
+
+const assert = require("assert");
+const test = require("node:test");
+
+const support = require("./support.js");
+const { FailClosed, FailOpen } = require(support.PACKAGE);
+
+const TABLE = { lockTable: "locks", partitionKey: "id" };
+
+function open(config)
+{
+    return new FailOpen({ ...TABLE, dynamodb: support.place(), leaseDurationMs: 60000, ...config });
+}
+
+/* Makes enough clients to suspend all idle ones. */
+function crowd()
+{
+    Array.from({ length: 40 }, () => open());
+}
+
+test.before(() => support.createTable("locks"));
+
+test("a client is reopened only once, and its metrics continue", async () =>
+{
+    let openings = 0;
+    const client = open({ dynamodb: { ...support.place(), credentials: () => (openings++, support.KEYS) } });
+    const use = () => client.withLock("counted", () => {});
+
+    await use();
+    await use();
+    assert.strictEqual(openings, 1);
+    const { metrics } = client;
+    crowd();
+    assert.strictEqual(client.metrics, metrics);
+    assert.strictEqual((await client.showLock("counted")).fencingToken, 2);
+    crowd();
+    await use();
+    assert.strictEqual(openings, 2);
+    assert.match(client.metrics, /^ddblock_acquisitions_total 3$/m);
+});
+
+test("held locks, waits and inspections go on", async () =>
+{
+    const lock = await open({ heartbeatPeriodMs: 50 }).acquireLock("busy");
+    const waiting = open({ pollPeriodMs: 20 }).withLock("busy", { waitMs: Infinity }, next => next.fencingToken);
+    const shown = open().showLock("busy");
+
+    await new Promise(setImmediate);
+    crowd();
+    assert((await shown).held);
+    for (const guid = lock._guid; guid.equals(lock._guid);)
+    {
+        await support.sleep(20);
+    }
+    await lock.release();
+    assert.strictEqual(await waiting, 2);
+});
+
+/* The emulator has separate tables for each key. */
+test("a reopened client has the credentials of its own environment", async () =>
+{
+    const [ours, theirs] = [support.KEYS.accessKeyId, `${support.KEYS.accessKeyId}X`].map(AWS_ACCESS_KEY_ID =>
+    {
+        Object.assign(process.env, { AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY: "made-up" });
+        return open({ dynamodb: { endpoint: support.ENDPOINT, region: "us-east-1" } });
+    });
+
+    crowd();
+    await ours.withLock("own", () => {});
+    await assert.rejects(theirs.acquireLock("own"), { status: "NO_TABLE" });
+});
+
+test("a reopened client remembers for how long it has seen a dead holder", async () =>
+{
+    const options = { limit: 2, waitMs: 0, takeOverWaitMs: 0 };
+    const live = await open().acquireLock("dead");
+    const client = open();
+    const Item = { id: require(`${support.PACKAGE}/lib/native.js`).loadAddon().slotName("dead", 2), owner: "dead", guid: Buffer.alloc(64), fencingToken: 7, leaseDurationMs: 2000 };
+
+    await support.documentClient().put({ TableName: "locks", Item }).promise();
+    await assert.rejects(client.acquireLock("dead", options), { code: "FailedToAcquireLock" });
+    crowd();
+    await support.sleep(Item.leaseDurationMs * 1.1);
+    assert.strictEqual(await client.withLock("dead", options, lock => lock.fencingToken), 8);
+    await live.release();
+});
+
+test("the clean-up after a lost reply outlives its client", { timeout: 120000 }, async t =>
+{
+    const proxy = await support.startProxy();
+    const client = new FailClosed({ ...TABLE, dynamodb: support.place(proxy.endpoint), acquirePeriodMs: 100 });
+
+    t.after(proxy.stop);
+    await proxy.tell("on PutItem 1 drop-reply");
+    const Item = await client.withLock("ghost", () => support.item("locks", { id: "ghost" }));
+    await client.close();
+    crowd();
+    await support.documentClient().put({ TableName: "locks", Item }).promise(); /* The request arrives once more. */
+    while (!t.signal.aborted && await support.item("locks", { id: "ghost" }) !== undefined)
+    {
+        await support.sleep(100);
+    }
+});
+
+support.mustEnd();
