@@ -107,8 +107,8 @@ def refuse_under_moto() -> None:
     if stubbing or any(getattr(mode, "_nested_count", 0) > 0 for mode in modes):
         error = Error(
             "moto's mock_aws is active, but it cannot intercept ddblock's requests, so none was "
-            "sent. In tests, replace the store with ddblock.memory(), for example in a pytest "
-            'fixture: monkeypatch.setattr(app, "locks", ddblock.memory())'
+            "sent. In tests, use ddblock.memory() instead. Put it in place before your code is "
+            "imported, because a decorated function keeps its store; see docs/testing.md"
         )
         error.status = "INVALID"
         raise error
