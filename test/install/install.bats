@@ -272,7 +272,7 @@ find_version() {
                 return 1
             }
             count=$((count + 1))
-        done < <(grep -oE '\]\([^):]+\)' "$text" | sed 's/^](//; s/)$//')
+        done < <(awk '/^```/ { code = !code } !code' "$text" | grep -oE '\]\([^):]+\)' | sed 's/^](//; s/)$//')
     done < <(find . -name '*.md')
     [ "$count" -gt 300 ]
 }
