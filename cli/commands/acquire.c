@@ -176,7 +176,7 @@ static ddblock_status parse(struct acquire *acquire, int argc, char **argv, ddbl
     return status != DDBLOCK_OK || acquire->options.help ? status : complete(acquire, error);
 }
 
-/* Removes a stale hold file, if there is one. */
+/* Removes a stale hold file, if there is one. Refuses one that is still in use. */
 static int clear_hold_file(const char *path)
 {
     struct hold_file old;

@@ -9,7 +9,7 @@ import threading
 import time
 
 import pytest
-from support import PATIENCE, break_lock, eventually
+from support import BROKEN_PROMISE, PATIENCE, break_lock, eventually
 
 import ddblock
 from ddblock import Store
@@ -30,7 +30,7 @@ def test_many_tasks_take_turns_without_a_descriptor_each() -> None:
         return await asyncio.gather(*(work() for _ in range(300)))
 
     assert max(asyncio.run(main())) < 100
-    assert trace == sorted(2 * list(range(1, 301)))
+    assert trace == sorted(2 * list(range(1, 301))), BROKEN_PROMISE
 
 
 def test_cancelling_a_wait_leaves_nothing_held(locks: Store, others: Store) -> None:
