@@ -13,6 +13,7 @@ const os = require("os");
 const path = require("path");
 const test = require("node:test");
 
+const { assertPromise } = require("../support/promise");
 const { install, read } = require("./build");
 const { Day, ENDPOINT } = require("./day");
 const { EVENTS } = require("./events");
@@ -64,7 +65,7 @@ function checkPromises(day, event)
     day.readJournal();
     if (admitted === undefined)
     {
-        assert(!day.overlap(), `BROKEN PROMISE: ${day.overlap()} after another copy has begun`);
+        assertPromise(!day.overlap(), `${day.overlap()} after another copy has begun`);
     }
     else
     {
@@ -74,8 +75,8 @@ function checkPromises(day, event)
     {
         const maySkip = skipsIfBusy || (skipsIfDone && day.copies.some(other => other.noted("finishes")));
 
-        assert((maySkip && !copy.noted("begins")) || (campaigns && copy.wasSignalled),
-            `BROKEN PROMISE: copy ${copy.name} has succeeded with its work unfinished`);
+        assertPromise((maySkip && !copy.noted("begins")) || (campaigns && copy.wasSignalled),
+            `copy ${copy.name} has succeeded with its work unfinished`);
     }
     assert.doesNotMatch(day.describe(), /Sanitizer|runtime error:/);
 }
