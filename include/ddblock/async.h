@@ -79,8 +79,11 @@ DDBLOCK_API int ddblock_id_compare(const ddblock_id *a, const ddblock_id *b);
  * no events until it is closed. */
 typedef struct ddblock_group ddblock_group;
 
-/* Starts to acquire the locks, and returns at once. The options of a job are allowed only if count
- * is 1.
+/* Starts to acquire several locks, and returns at once. The ids and options are as for
+ * ddblock_acquire_all, except that the options of a job are allowed if count is 1.
+ *
+ * Wait with ddblock_group_wait, and then call ddblock_group_close: with an array of count handles
+ * to take the locks, or with NULL to give up.
  *
  * Returns what ddblock_acquire_start does. */
 DDBLOCK_API ddblock_status ddblock_group_start(ddblock_client *client, const ddblock_id *ids,

@@ -1048,8 +1048,8 @@ class lock
         return remaining() > milliseconds::zero();
     }
 
-    /* Returns how much longer the lock is certainly held: forever for a fail-closed lock, and 0 if
-     * it is not held. */
+    /* Returns how much longer the lock is held, unless somebody has broken it: forever for a
+     * fail-closed lock, and 0 if it is not held. */
     milliseconds remaining() const noexcept
     {
         return milliseconds(handle_ != nullptr ? ddblock_lock_remaining_ms(handle_) : 0);

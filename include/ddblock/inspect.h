@@ -188,7 +188,7 @@ DDBLOCK_API int ddblock_lock_ahead(ddblock_lock *lock);
 typedef enum ddblock_origin {
     DDBLOCK_ORIGIN_NONE = 0,       /* The lock was not acquired. */
     DDBLOCK_ORIGIN_FRESH = 1,      /* There was no item. */
-    DDBLOCK_ORIGIN_RELEASED = 2,   /* The last holder had released the lock. */
+    DDBLOCK_ORIGIN_RELEASED = 2,   /* The last holder released the lock, or somebody broke it. */
     DDBLOCK_ORIGIN_TAKEN_OVER = 3, /* The last holder's lease ended. Its work may need repair. */
 } ddblock_origin;
 

@@ -323,10 +323,12 @@ DDBLOCK_API ddblock_status ddblock_acquire(ddblock_client *client, const ddblock
  *
  * Locks are acquired one after another in the order of ddblock_id_compare, so callers cannot
  * deadlock. That is true only within one call: do not call this function while you hold another
- * lock that a holder of these locks may wait for.
+ * lock that a holder of these locks may wait for. For a wait that can be interrupted, use
+ * ddblock_group_start.
  *
- * Returns what ddblock_acquire does, with the lock's name in the message; DDBLOCK_LOST if a lock
- * was lost before the last one was acquired. After any error nothing is held. */
+ * Returns what ddblock_acquire does, with the lock's name in the message; DDBLOCK_INVALID if two
+ * ids name the same lock; DDBLOCK_LOST if a lock was lost before the last one was acquired, in
+ * which case you may try again. After any error nothing is held. */
 DDBLOCK_API ddblock_status ddblock_acquire_all(ddblock_client *client, const ddblock_id *ids,
                                                size_t count, const ddblock_acquire_options *options,
                                                ddblock_lock **ret_locks, ddblock_error *error);
@@ -375,14 +377,18 @@ DDBLOCK_API uint32_t ddblock_lock_slot(ddblock_lock *lock);
  * slot can then refuse a reader whose slot a writer has taken over, and the other way round. */
 DDBLOCK_API uint64_t ddblock_lock_slot_token(ddblock_lock *lock, uint32_t slot);
 
-/* Returns how long the lock is certainly held even if no further heartbeat gets through. The result
- * is 0 if the lock is not held, and INT64_MAX for a fail-closed lock. Time spent suspended counts.
- * Takes no mutex: call it before each step of the guarded work. */
+/* Returns how long the lock stays held even if no further heartbeat gets through. The result is 0
+ * if the lock is not held, and INT64_MAX for a fail-closed lock. Time spent suspended counts. Takes
+ * no mutex: call it before each step of the guarded work.
+ *
+ * This function does not ask the store. After ddblock_break, it still reports time left until the
+ * next heartbeat, although the lock may already have another holder. */
 DDBLOCK_API int64_t ddblock_lock_remaining_ms(const ddblock_lock *lock);
 
 /* Makes sure that the lock is held for at least another ms milliseconds, and sends a heartbeat if
  * less is left. Call it before a step of that length, or, with heartbeat_period_ms 0, to send
- * heartbeats yourself. A fail-closed lock always has enough time left.
+ * heartbeats yourself. A fail-closed lock always has enough time left. If enough is left, this
+ * function does not ask the store, and so does not notice that somebody has broken the lock.
  *
  * Returns DDBLOCK_OK; DDBLOCK_LOST if the lock is not held; DDBLOCK_INVALID if ms is more than a
  * lease can give; DDBLOCK_UNAVAILABLE, DDBLOCK_THROTTLED, … if the heartbeat failed: the lock is

@@ -60,9 +60,10 @@ class Acquired:
 
     @property
     def remaining(self) -> float:
-        """For how many seconds the lock is certainly held, even if no heartbeat gets through.
+        """For how many seconds the lock stays held, even if no heartbeat gets through.
 
         It is 0 after a loss or release, and infinite for a fail-closed lock.
+        If somebody breaks the lock, it becomes 0 only at the next heartbeat.
         """
         ms = min(handle.call(lib.ddblock_lock_remaining_ms) for handle in self._handles)
         return float("inf") if ms == native.FOREVER else ms / 1000
