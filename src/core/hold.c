@@ -6,6 +6,9 @@
 /* Even an urgent retry may be delayed by this much, so that locks do not all retry at once. */
 enum { RETRY_JITTER_MS = 50 };
 
+/* This equals the time allowed for connecting, so while packets vanish, one try follows another. */
+enum { RETRIES_APART_MS_MAX = 2000 };
+
 /* A lease runs from just before the successful request was sent. No waiter can see that write any
  * earlier, and each waiter waits a whole lease from when it first sees the write (observe_holder).
  * So the holder stops first, however slow the network is; the margin covers clocks that run at
@@ -299,21 +302,26 @@ static void hold_on(const struct step *step)
     }
 }
 
-/* Returns the longest delay before a failed heartbeat is retried. The end of an outage must be
- * noticed soon, so tries begin at most a twentieth of the lease apart, unless they take longer
- * themselves. The table of outages in docs/concepts.md follows from this. It does not apply
- * if the store throttles or asks for a delay. */
+/* Returns the longest delay before a failed heartbeat is retried, so that the end of an outage is
+ * noticed in time. A try that took long has been delay enough. After quick failures, the backoff
+ * spares the store until the lock is at risk; then tries begin at most a twentieth of the lease
+ * apart. The table of outages in docs/concepts.md follows from this. There is no such limit if the
+ * store throttles or asks for a delay. */
 static struct duration retry_delay_max(const struct step *step)
 {
     const struct machine *machine = step->machine;
     struct instant now = step->event->now;
-    struct duration apart = duration_scale(duration_from_ms(machine->config.lease_ms), 1, 20);
+    struct duration apart = duration_min(duration_from_ms(machine->config.lease_ms / 20),
+                                         duration_from_ms(RETRIES_APART_MS_MAX));
     struct instant began = instant_min(machine->heartbeat_at, now);
     struct duration rest = instant_until(now, instant_add(began, apart));
 
     if (machine->lapsed || machine->last_failure != DDBLOCK_UNAVAILABLE ||
         step->event->outcome->retry_after.ns > 0) {
         return DURATION_FOREVER;
+    }
+    if (rest.ns > 0 && instant_before(now, hold_risk_at(machine))) {
+        rest = instant_until(now, hold_risk_at(machine));
     }
     return duration_to_ms(rest) > RETRY_JITTER_MS ? rest : duration_from_ms(RETRY_JITTER_MS);
 }

@@ -95,25 +95,26 @@ TEST(saved_but_still_at_risk)
 
     w.config.lease_ms = 10000;
     world_let_pass(&w, A, 1);
-    FAULTS(&w, A, 21, .reset = true, .lose_request = true);
+    FAULTS(&w, A, 15, .reset = true, .lose_request = true);
     world_acquire(&w, A, PATIENCE_ATTEMPTS(0));
     w.quiet = true;
     world_run(&w, 6500);
     w.quiet = false;
-    world_run(&w, 8600);
+    world_run(&w, 8800);
 
     EXPECT_TRACE(&w, "[   0] A  acquire -> ACQUIRE A1\n"
-                     "[6656] A  tick -> at risk\n"
-                     "[6977] A  tick -> RENEW A6 of A1 A2 A3 A4 A5 A6\n"
-                     "[6977] A  no reply\n"
-                     "[7477] A  tick -> RENEW A6 of A1 A2 A3 A4 A5 A6\n"
-                     "[7477] A  no reply\n"
-                     "[7977] A  tick -> RENEW A6 of A1 A2 A3 A4 A5 A6\n"
-                     "[7977] A  no reply\n"
-                     "[8477] A  tick -> RENEW A6 of A1 A2 A3 A4 A5 A6\n"
-                     "[8477] A  applied, holds until 10367\n"
-                     "[8477] A  tick -> RENEW A7 of A6\n"
-                     "[8477] A  applied -> no longer at risk, holds until 18467\n");
+                     "[6656] A  tick -> at risk -> RENEW A6 of A1 A2 A3 A4 A5 A6\n"
+                     "[6656] A  no reply\n"
+                     "[7156] A  tick -> RENEW A6 of A1 A2 A3 A4 A5 A6\n"
+                     "[7156] A  no reply\n"
+                     "[7656] A  tick -> RENEW A6 of A1 A2 A3 A4 A5 A6\n"
+                     "[7656] A  no reply\n"
+                     "[8156] A  tick -> RENEW A6 of A1 A2 A3 A4 A5 A6\n"
+                     "[8156] A  no reply\n"
+                     "[8615] A  tick -> RENEW A6 of A1 A2 A3 A4 A5 A6\n"
+                     "[8615] A  applied, holds until 10367\n"
+                     "[8615] A  tick -> RENEW A7 of A6\n"
+                     "[8615] A  applied -> no longer at risk, holds until 18605\n");
 }
 
 /* A store that refuses to renew and shows that nothing has changed is not asked again at once. */
@@ -160,11 +161,11 @@ TEST(the_last_moments_take_time)
     struct world w = world_held(world_open());
 
     w.random = UINT32_MAX;
-    FAULTS(&w, A, 40, .failed = DDBLOCK_UNAVAILABLE);
+    FAULTS(&w, A, 32, .failed = DDBLOCK_UNAVAILABLE);
     w.quiet = true;
     world_run_out(&w);
     w.quiet = false;
-    assert_true(w.requests < 40);
+    assert_true(w.requests < 32);
     assert_int_equal(w.actors[A].machine.loss, LOSS_LEASE_ENDED);
 }
 

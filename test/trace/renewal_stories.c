@@ -108,12 +108,12 @@ TEST(the_last_guid_of_a_full_set_is_dated_from_its_first_sending)
                      "[1337] A  no reply\n"
                      "[1737] A  tick -> RENEW A6 of A1 A2 A3 A4 A5 A6\n"
                      "[1737] A  no reply\n"
-                     "[2237] A  tick -> RENEW A6 of A1 A2 A3 A4 A5 A6\n"
-                     "[2237] A  applied, holds until 11127\n"
-                     "[2237] A  tick -> RENEW A7 of A6\n"
-                     "[2237] A  applied, holds until 12227\n"
-                     "[3187] A  tick -> RENEW A8 of A7\n"
-                     "[3187] A  applied, holds until 13177\n");
+                     "[2537] A  tick -> RENEW A6 of A1 A2 A3 A4 A5 A6\n"
+                     "[2537] A  applied, holds until 11127\n"
+                     "[2537] A  tick -> RENEW A7 of A6\n"
+                     "[2537] A  applied, holds until 12527\n"
+                     "[3487] A  tick -> RENEW A8 of A7\n"
+                     "[3487] A  applied, holds until 13477\n");
 }
 
 /* The heartbeat that was in doubt lands after the release: the lock stays released. */

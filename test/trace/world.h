@@ -28,7 +28,7 @@ struct fault {
     ddblock_status failed; /* it is known not to have been carried out, for this reason */
 };
 
-enum { FAULTS_MAX = 40, FLIGHTS_MAX = 32, TRACE_SIZE = 16384 };
+enum { FAULTS_MAX = 32, FLIGHTS_MAX = 32, TRACE_SIZE = 16384 };
 
 struct actor {
     struct machine machine;
