@@ -36,6 +36,13 @@ bool orphan_is_in_tree(const struct daemons *daemons, pid_t session, uint64_t bi
             !sessions_have(&daemons->inner, session));
 }
 
+void daemons_spare_after(struct daemons *daemons, uint64_t birth)
+{
+    if (birth > daemons->spared_after) {
+        daemons->spared_after = birth;
+    }
+}
+
 int daemons_look(struct daemons *daemons, const pid_t *orphans, size_t count)
 {
     unsigned known = 0;

@@ -38,11 +38,10 @@ struct sessions {
 /* This struct starts zeroed, in memory that ddblock and the keeper share. */
 struct daemons {
     atomic_bool listed;
-    /* These are births, as process_entry_birth returns them, or 0 if there is none. */
-    _Atomic uint64_t passed_on; /* the last before ddblock passed a signal on */
-    _Atomic uint64_t
-        from_terminal; /* the last before the terminal's signal that ended the command */
-    _Atomic uint64_t spared_after; /* orphans that are younger than this are daemons */
+    /* These are births (process_entry_birth), 0 for none, or UINT64_MAX if unknown. */
+    _Atomic uint64_t passed_on;     /* the last before ddblock passed a signal on */
+    _Atomic uint64_t from_terminal; /* the last before the terminal's signal */
+    _Atomic uint64_t spared_after;  /* orphans that are younger than this are daemons */
 
     struct sessions remembered; /* orphans in these sessions always belong to the tree */
     struct sessions seen;       /* the orphans that the keeper found at its last check */
@@ -57,6 +56,9 @@ bool sessions_have(const struct sessions *sessions, pid_t session);
 
 /* True if an orphan with this session and birth belongs to the tree. */
 bool orphan_is_in_tree(const struct daemons *daemons, pid_t session, uint64_t birth);
+
+/* Makes daemons of the orphans that are younger than this. Of several births, the latest counts. */
+void daemons_spare_after(struct daemons *daemons, uint64_t birth);
 
 /* Records the sessions of the orphans that the keeper has just found. Returns the milliseconds
  * until it should check again. */

@@ -65,10 +65,10 @@ bool shared_obey(struct shared *shared, const struct order *order)
         tree_list(tree);
         break;
     case ORDER_SPARE_SINCE_PASSED_ON:
-        tree->daemons.spared_after = tree->daemons.passed_on;
+        daemons_spare_after(&tree->daemons, tree->daemons.passed_on);
         break;
     case ORDER_SPARE_SINCE_TERMINAL:
-        tree->daemons.spared_after = tree->daemons.from_terminal;
+        daemons_spare_after(&tree->daemons, tree->daemons.from_terminal);
         break;
     case ORDER_TIME_OUT:
         time_out(shared);

@@ -61,19 +61,20 @@ static bool remember(struct tree *tree, const struct process_table *table)
 void tree_remember(struct tree *tree, const struct witness_notes *notes)
 {
     struct process_table table;
-    uint64_t hangup;
+    uint64_t last;
 
     tree_spare_inner_orphans(tree);
     tree_find(tree, &table);
     /* At a hangup, the shell signals ddblock while the kernel signals the command's group. So the
      * command's trap may have started a daemon already, even while /proc was being read. */
-    hangup = witness_recent_hangup(notes);
-    while (table.count > 0 && process_entry_birth(&table.entries[table.count - 1]) > hangup) {
+    last = witness_recent_hangup(notes);
+    if (last == UINT64_MAX && table.count > 0) {
+        last = process_entry_birth(&table.entries[table.count - 1]);
+    }
+    while (table.count > 0 && process_entry_birth(&table.entries[table.count - 1]) > last) {
         table.count--;
     }
-    tree->daemons.passed_on = remember(tree, &table) && table.count > 0
-                                  ? process_entry_birth(&table.entries[table.count - 1])
-                                  : 0;
+    tree->daemons.passed_on = remember(tree, &table) ? last : UINT64_MAX;
     process_table_finish(&table);
 }
 

@@ -13,25 +13,32 @@
 #include "process/process_table.h"
 #include "supervisor/descriptors.h"
 
-/* A hangup's signals to the command and to ddblock are closer together than this. */
-enum { SAME_HANGUP_MS = 1000 };
+/* Even on a busy machine, ddblock reads the shell's SIGHUP within this time of the hangup. A later
+ * one is a new signal to a command that has survived the hangup. */
+enum { SAME_HANGUP_MS = 10 * 1000 };
 
-/* Returns the birth of a process that starts now, or UINT64_MAX. The clock would not do, because
- * /proc gives start times in ticks of 10 ms, and a trap can start a daemon within one tick. */
-static uint64_t birth_now(void)
+/* Notes the signal's time as the birth of a process that starts now. The clock would not do,
+ * because /proc gives start times in ticks of 10 ms, and a trap can start a daemon within one. */
+static void note(struct witness_notes *notes, const struct signalfd_siginfo *info)
 {
     struct process_entry entry = {0};
-    uint64_t birth = UINT64_MAX;
     pid_t pid = fork();
 
     if (pid == 0) {
         _exit(EXIT_DONE);
     }
-    if (pid > 0) {
-        birth = process_entry_read(pid, &entry) ? process_entry_birth(&entry) : UINT64_MAX;
-        (void)waitpid(pid, NULL, 0);
+    if (pid < 0) {
+        return;
     }
-    return birth;
+    if (process_entry_read(pid, &entry)) {
+        notes->births[info->ssi_signo] = process_entry_birth(&entry);
+        /* A hangup's SIGHUP comes from the kernel, when the session's leader exits (exit(3)). */
+        if (info->ssi_signo == SIGHUP && info->ssi_code == SI_KERNEL) {
+            notes->hangup = process_entry_birth(&entry);
+            notes->hangup_at = clock_now();
+        }
+    }
+    (void)waitpid(pid, NULL, 0); /* last, because the child may have to wait for a processor */
 }
 
 /* Each signal has its own descriptor, so that it can be noted while it is still pending. ddblock
@@ -57,10 +64,7 @@ static void take_notes(struct witness_notes *notes)
                 if (read(fds[signal].fd, &info, sizeof(info)) < 0) {
                     return;
                 }
-                notes->births[signal] = birth_now();
-                if (signal == SIGHUP) {
-                    notes->hangup_at = clock_now();
-                }
+                note(notes, &info);
             }
         }
     }
@@ -133,7 +137,7 @@ uint64_t witness_last_saw(const struct witness *witness, int signal)
 uint64_t witness_recent_hangup(const struct witness_notes *notes)
 {
     struct instant until = instant_add(notes->hangup_at, duration_from_ms(SAME_HANGUP_MS));
-    uint64_t birth = notes->births[SIGHUP];
+    uint64_t birth = notes->hangup;
 
     return birth != 0 && instant_before(clock_now(), until) ? birth : UINT64_MAX;
 }

@@ -22,7 +22,8 @@
 /* This struct starts zeroed, in memory that ddblock and the witness share. */
 struct witness_notes {
     _Atomic uint64_t births[SIGQUIT + 1]; /* by signal: see witness_last_saw */
-    _Atomic struct instant hangup_at;     /* when the last SIGHUP came */
+    _Atomic uint64_t hangup;              /* the same for the terminal's hangup */
+    _Atomic struct instant hangup_at;
 };
 
 struct witness {
@@ -43,7 +44,7 @@ bool witness_saw_stop(const struct witness *witness);
  * and 0 if the signal has not come, is another one, or there is no witness. */
 uint64_t witness_last_saw(const struct witness *witness, int signal);
 
-/* Like witness_last_saw for SIGHUP, but returns UINT64_MAX unless it came a moment ago. */
+/* Like witness_last_saw for the terminal's hangup, but returns UINT64_MAX unless it is recent. */
 uint64_t witness_recent_hangup(const struct witness_notes *notes);
 
 /* Clears the witness's record of earlier stops. */

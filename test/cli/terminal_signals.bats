@@ -168,9 +168,9 @@ script_was_ended() {
     runs "$(<daemon)"
 }
 
-# The witness has no signal pending but SIGCHLD, and sleeps without a child.
+# The witness has no signal pending but SIGCHLD and perhaps SIGCONT, and sleeps without a child.
 witness_has_noted() {
-    grep -q '^ShdPnd:.0*10000$' "/proc/$witness/status" && grep -q '^State:.S' "/proc/$witness/status" &&
+    grep -q '^ShdPnd:.0*[13]0000$' "/proc/$witness/status" && grep -q '^State:.S' "/proc/$witness/status" &&
         ! pgrep -P "$witness"
 }
 
@@ -208,27 +208,67 @@ hang_up_on_group() {
     trap_restarts_daemon hang_up_on_group
 }
 
-# The script hangs up on its own group, so that nothing delays the steps that follow.
-@test "a daemon is left alone if the trap has started it before the hangup reaches ddblock" {
+# At a hangup, the shell signals ddblock, and then its exit makes the kernel signal the command's group. A busy ddblock
+# may read its signal much later. Here the shell is killed, so that the test can choose when ddblock gets SIGHUP.
+hang_up_before_ddblock_knows() {
     cat >maintain <<'END'
-./worker
-trap : HUP
-kill -HUP 0
-until grep -q '^ShdPnd:.0*10000$' "/proc/$(<witness)/status"; do sleep 0.01; done
-read -r daemon < <(setsid -f sh -c 'echo $$; exec sleep 60')
-echo "$daemon" >daemon
-trap - HUP
-kill -HUP "$(<pid)"
-exec sleep 60
+restart() {
+    trap '' HUP
+    until [ -e go ]; do sleep 0.05; done
+    setsid -f sh -c 'echo $$ >daemon; exec sleep 60'
+    until [ -e finish ]; do sleep 0.05; done
+    exit 1
+}
+trap restart HUP
+echo $$ >command.pid
+setsid ./worker &
+wait
 END
-    start "./locked $LOCK -- bash maintain"
-    echo "$witness" >witness
-    local began=${EPOCHREALTIME/./}
-    touch end
+    start "./locked --verbose $LOCK -- bash maintain 2>said"
+    kill -KILL "$(ps -o ppid= "$pid" | tr -d ' ')"
+    wait_until witness_has_noted
+    touch go
+    wait_until test -s daemon
+}
+
+@test "a daemon is left alone if the trap has started it before the hangup reaches ddblock" {
+    hang_up_before_ddblock_knows
+    kill -HUP "$pid"
+    wait_until grep -q "SIGHUP: passed on" said
+    touch finish
     wait_until is_dead "$pid"
-    runs "$(<daemon)" || {
-        ((${EPOCHREALTIME/./} - began > 1000000)) && skip "too slow for the two signals to count as one hangup"
-    }
+    is_dead "$worker"
+    runs "$(<daemon)"
+}
+
+@test "the same if the command has ended before the hangup reaches ddblock" {
+    hang_up_before_ddblock_knows
+    kill -STOP "$pid"
+    wait_until is_stopped "$pid"
+    touch finish
+    wait_until test ! -e "/proc/$(<command.pid)"
+    kill -HUP "$pid"
+    kill -CONT "$pid"
+    wait_until is_dead "$pid"
+    is_dead "$worker"
+    runs "$(<daemon)"
+}
+
+@test "a SIGHUP that the command has survived does not make its later children daemons" {
+    cat >survive <<'END'
+trap : HUP
+./worker
+until [ -e go ]; do sleep 0.05; done
+exec setsid -w sh -c 'echo $$ >child; exec sleep 60'
+END
+    start "./locked $LOCK -- bash survive"
+    kill -HUP "$pid"
+    wait_until witness_has_noted
+    touch go
+    wait_until test -s child
+    kill -HUP "$pid"
+    wait_until is_dead "$pid"
+    is_dead "$(<child)"
 }
 
 @test "a ^C that the command has survived does not make its later children daemons" {

@@ -102,6 +102,33 @@ TEST(a_crash_after_sighup_spares_no_young_daemon)
     world_finish(&w);
 }
 
+/* In these two tests, the young orphan could be a worker that the command has left behind. */
+TEST(a_service_that_survives_sigquit_and_then_fails_spares_no_young_orphan)
+{
+    struct world w;
+
+    START(&w, .service = true);
+    world_signal(at(&w, 100), SIGQUIT);
+    world_start_daemon(at(&w, 200));
+    world_exit(at(&w, 210), 1);
+    world_end_rest(at(&w, 220));
+    assert_false(at(&w, 700)->over);
+    world_finish(&w);
+}
+
+TEST(an_orphan_that_is_older_than_ctrl_c_is_not_spared_for_an_earlier_sighup)
+{
+    struct world w;
+
+    START(&w, .terminal = true);
+    world_signal(at(&w, 100), SIGHUP);
+    world_start_daemon(at(&w, 200));
+    world_interrupt_group(at(&w, 300));
+    world_exit(at(&w, 310), 130);
+    assert_true(at(&w, 320)->tree[DAEMON].signalled);
+    world_finish(&w);
+}
+
 TEST(the_young_daemon_of_a_service_gets_the_signal_too)
 {
     struct world w;

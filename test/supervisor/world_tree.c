@@ -171,10 +171,10 @@ void world_obey_for_tree(struct world *world, bool keeper, const struct order *o
         remember(world, true);
         break;
     case ORDER_SPARE_SINCE_PASSED_ON:
-        world->daemons.spared_after = world->daemons.passed_on;
+        daemons_spare_after(&world->daemons, world->daemons.passed_on);
         break;
     case ORDER_SPARE_SINCE_TERMINAL:
-        world->daemons.spared_after = world->daemons.from_terminal;
+        daemons_spare_after(&world->daemons, world->daemons.from_terminal);
         break;
     case ORDER_TIME_OUT:
         if (instant_is_never(world->event.timed_out_at)) {

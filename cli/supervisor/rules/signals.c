@@ -97,6 +97,12 @@ static void take_termination(const struct rules_context *context, struct arrival
         orders_say(context->orders, REMARK_KILLED_NOW, event->signal);
         return;
     }
+    if (event->signal == SIGHUP && context->config->has_terminal &&
+        instant_is_never(rules->ending_since)) {
+        /* A hangup may have run the command's whole trap before ddblock read its own signal. */
+        orders_do(context->orders, ORDER_REMEMBER);
+        orders_do(context->orders, ORDER_SPARE_SINCE_PASSED_ON);
+    }
     pass_on(context, TREE_OWN);
     begin_ending(context, event->signal_at);
     if (repeated && instant_is_never(rules->grace_ends)) {
@@ -175,6 +181,22 @@ static bool terminal_ended_command(const struct rules_context *context)
     return event->terminal_given && (signal == SIGINT || signal == SIGQUIT || signal == SIGHUP);
 }
 
+/* The command has ended after a signal that ddblock passed on. But it may have survived that
+ * signal, as a JVM does SIGQUIT, and the workers that it has started since then are not daemons. So
+ * nothing is spared if a service fails, and a later ^C counts instead of that signal. */
+static void spare_daemons_of_trap(const struct rules_context *context)
+{
+    bool exited = context->event->end_signal == 0;
+
+    if (exited && context->config->service && context->event->status != 0) {
+        return;
+    }
+    orders_do(context->orders, ORDER_SPARE_SINCE_PASSED_ON);
+    if (exited && had_ctrl_c(context)) {
+        orders_do(context->orders, ORDER_SPARE_SINCE_TERMINAL);
+    }
+}
+
 /* Only a command that was killed by a signal counts as crashed. An exit status such as 130 (128 +
  * SIGINT) is not enough, since a shell returns the status of its last command. */
 void rules_follow_end(const struct rules_context *context)
@@ -203,11 +225,11 @@ void rules_follow_end(const struct rules_context *context)
     } else if (obeyed == 0) {
         return; /* the command exited by itself, so the rest of the tree is left alone */
     } else if (!context->config->service) {
-        orders_do(context->orders, ORDER_SPARE_SINCE_PASSED_ON);
+        spare_daemons_of_trap(context);
         /* The command's own group has already received this signal. */
         orders_signal(context->orders, TREE_OTHERS, obeyed);
     } else {
-        orders_do(context->orders, ORDER_SPARE_SINCE_PASSED_ON);
+        spare_daemons_of_trap(context);
         orders_do(context->orders, ORDER_LIST); /* a service signals its own workers */
     }
     begin_ending(context, event->now);
