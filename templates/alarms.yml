@@ -19,9 +19,12 @@ groups:
       - record: ddblock:success_timestamp_seconds:max7d
         expr: max by (table, run, lock) (max_over_time(ddblock_run_success_timestamp_seconds[7d]))
 
-      # For DdblockJobsExportStale: when each machine last exported each job.
+      # For DdblockJobsExportStale: when each machine last exported each job. Once a machine has the label table, its
+      # earlier series without that label do not count as missing, here or in DdblockMetricsMissing.
       - record: ddblock:export_timestamp_seconds:last7d
-        expr: last_over_time(ddblock_job_update_timestamp_seconds[7d])
+        expr: >-
+          last_over_time(ddblock_job_update_timestamp_seconds[7d])
+          unless on (job, instance, table) group by (job, instance) (up{table!=""})
 
       # For DdblockTokensFell: each file's highest token, and the highest token on all machines. The second series ends
       # when the file's token falls, so its last value is the one that a repair must exceed.
@@ -107,7 +110,8 @@ groups:
       - alert: DdblockMetricsMissing
         expr: >-
           group by (job, table, run, lock) (last_over_time(ddblock_locks_held[7d])
-          and on (job, instance) (up == 0 or node_textfile_scrape_error == 1))
+          and on (job, instance) (up == 0 or node_textfile_scrape_error == 1)
+          unless on (job, instance, table) group by (job, instance) (up{table!=""}))
           unless on (job, table, run, lock) ddblock_locks_held
         for: 15m
         labels: {severity: page}

@@ -258,6 +258,18 @@ story("one of two exports on a machine disappears", async s =>
     await passExporting(s, 20, ["JobsExportStale"]);
 });
 
+story("the machines get the label table, and then one of them is down", async s =>
+{
+    await s.run("a", "report", ["--schedule", "@yearly"]);
+    await s.run("b", "report", ["--schedule", "@yearly"]);
+    await passExporting(s, 10);
+    s.tables.set("a", "production").set("b", "production").set("monitor", "production");
+    await passExporting(s, 10);
+    s.down.add("a");
+    await passExporting(s, 20);
+    s.onlyEver([]);
+});
+
 story("a healthy table hides no fault of another table with the same names", async s =>
 {
     const hold = (machine, name, ...options) => s.start(machine, name, ["--lease", "1m", ...options], FOREVER).shows(HELD);
