@@ -9,6 +9,7 @@
 #include "options/help.h"
 #include "output/exit.h"
 #include "output/json.h"
+#include "output/message.h"
 #include "report/lock_json.h"
 #include "report/report.h"
 #include "values/duration.h"
@@ -79,7 +80,7 @@ static const char *cause_text(char *text, const struct hold_file *file)
         return text;
     }
     if (file->state == HOLD_HELD && file->export[0] == '\0' && !background_lives(file)) {
-        return "the process that held it has died";
+        return "its background process has died";
     }
     if (hold_file_is_overrun(file)) {
         return HOLD_OVERRUN_TEXT;
@@ -92,12 +93,14 @@ static void tell(const struct hold_file *file, enum hold_state state, int64_t re
 {
     char left[DURATION_TEXT_SIZE];
 
+    /* The cause goes to standard error, because scripts search the output for words like "held"
+     * and "token", which a cause may contain. */
+    if (cause != NULL) {
+        say_event(MESSAGE_LOST, "%s was lost: %s", file->location.shown, cause);
+    }
     (void)printf("lock          %s\n", file->location.shown);
     (void)printf("state         %s%s\n", state_text(state),
                  state == HOLD_IN_DOUBT ? ": it may stay locked" : "");
-    if (cause != NULL) {
-        (void)printf("cause         %s\n", cause);
-    }
     if (file->token != 0) {
         (void)printf("token         %" PRIu64 "\n", file->token);
     }

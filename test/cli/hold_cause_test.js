@@ -21,7 +21,8 @@ async function acquire(t, options)
     const { ddblock } = await tap(t, ENDPOINT, (operation, parameters, send) => hold.refusal ?? send(parameters));
 
     t.after(() => fs.rmSync(directory, { recursive: true }));
-    hold.tool = line => ddblock(line, { cwd: directory }).ended;
+    hold.start = line => ddblock(line, { cwd: directory });
+    hold.tool = line => hold.start(line).ended;
     hold.ask = command => hold.tool(`${command} --hold-file hold`);
     await hold.tool(`table create ${hold.table}`);
     assert.strictEqual((await hold.tool(`acquire --hold-file hold --table ${hold.table} ${options} deploy`)).status, 0);
@@ -72,7 +73,16 @@ describe("the cause of a loss", { concurrency: true, timeout: 120000, skip: ENDP
 
         process.kill(JSON.parse((await hold.ask("status --json")).output).holder_pid, "SIGKILL");
         await awaitLoss(hold);
-        await expectCause(hold, /the process that held it has died/);
+        await expectCause(hold, /process .*has died/, ["status", "status --json"]);
+
+        /* Scripts search the output for "held", or take a line by its number. */
+        const status = hold.start("status --hold-file hold");
+        let stdout = "";
+
+        status.stdout.on("data", text => stdout += text);
+        assert.doesNotMatch((await status.ended).output, /held/);
+        assert.deepStrictEqual(stdout.match(/^\S+/gm), ["lock", "state", "token", "remaining", "holder"]);
+        await expectCause(hold, /the process that held it has died/, ["release"]);
     });
 
     it("--max-hold", async t =>
