@@ -25,7 +25,7 @@ const AT_ONCE = 16;
 /** @param {Day} day @param {string} event */
 async function play(day, event)
 {
-    await day.createTable();
+    await day.tool("table create locks");
     const holder = await day.startCopy();
 
     await day.until("the first copy works", () => holder.noted("works") || holder.hasEnded);
@@ -63,20 +63,24 @@ function checkPromises(day, event)
     const admitted = overlaps?.find(({ events }) => events.test(event));
 
     day.readJournal();
-    if (admitted === undefined)
-    {
-        assertPromise(!day.overlap(), `${day.overlap()} after another copy has begun`);
-    }
-    else
-    {
-        assert(read(admitted.page).replace(/\s+/g, " ").includes(admitted.says), `${admitted.page} must admit the overlap`);
-    }
     for (const copy of day.copies.filter(copy => copy.hasSucceeded && !copy.noted("finishes")))
     {
         const maySkip = skipsIfBusy || (skipsIfDone && day.copies.some(other => other.noted("finishes")));
 
         assertPromise((maySkip && !copy.noted("begins")) || (campaigns && copy.wasSignalled),
             `copy ${copy.name} has succeeded with its work unfinished`);
+    }
+    if (admitted === undefined)
+    {
+        const message = `${day.overlap()} after another copy has begun`;
+
+        /* A copy that gets no CPU as its lease ends cannot stop in time, so only an earlier overlap proves a fault. */
+        assertPromise(!day.overlap(day.earlyJournal), message);
+        assert(!day.overlap(), message);
+    }
+    else
+    {
+        assert(read(admitted.page).replace(/\s+/g, " ").includes(admitted.says), `${admitted.page} must admit the overlap`);
     }
     assert.doesNotMatch(day.describe(), /Sanitizer|runtime error:/);
 }
@@ -121,6 +125,7 @@ test("a bad day", { concurrency: AT_ONCE, skip: !ENDPOINT && "DDBLOCK_TEST_DYNAM
         const programs = path.join(directory, name);
         const isMissing = recipe.needs && spawnSync("sh", ["-c", `command -v ${recipe.needs}`]).status !== 0;
         const events = (chosen(EVENTS) ?? Object.keys(EVENTS))
+            .filter(event => event !== "break" || recipe.campaigns)
             .filter(event => recipe.events?.includes(event) ?? !(recipe.usesFile && event.startsWith("outage")));
         let installed;
 

@@ -127,6 +127,8 @@ class Day
     copies = [];
     /** @type {string[]} */
     journal = [];
+    /** @type {string[]} The part of the journal that was written before any lease could run out. */
+    earlyJournal = [];
 
     /** @param {import("./recipes").Recipe} recipe @param {string} programs The directory in which it was built. */
     constructor(recipe, programs)
@@ -152,11 +154,13 @@ class Day
         this.touch("journal");
     }
 
-    async createTable()
+    /** Runs the tool, and returns its output. @param {string} line @returns {Promise<string>} */
+    async tool(line)
     {
-        const { status, output } = await start(DDBLOCK, ["table", "create", "locks"], { env: this.env }).ended;
+        const { status, output } = await start(DDBLOCK, line.split(" "), { env: this.env }).ended;
 
         assert.strictEqual(status, 0, output);
+        return output;
     }
 
     /** @param {string} file */
@@ -170,6 +174,8 @@ class Day
     {
         const copy = new Copy(this, String.fromCharCode("a".charCodeAt(0) + this.copies.length));
 
+        /* The tool gives a lock up a little before its lease ends. */
+        this.earlyUntil ??= performance.now() + 0.9 * this.leaseMs;
         await copy.start();
         this.copies.push(copy);
         return copy;
@@ -178,6 +184,10 @@ class Day
     readJournal()
     {
         this.journal = fs.readFileSync(path.join(this.directory, "journal"), "utf8").split("\n").slice(0, -1);
+        if (performance.now() < this.earlyUntil)
+        {
+            this.earlyJournal = this.journal;
+        }
     }
 
     /** Waits until the condition returns something, and returns that.
@@ -200,12 +210,13 @@ class Day
         }
     }
 
-    /** Returns the first line of a copy that works after another has begun. @returns {string | undefined} */
-    overlap()
+    /** Returns the first line of a copy that works after another has begun.
+     * @param {string[]} [journal] @returns {string | undefined} */
+    overlap(journal = this.journal)
     {
         let holder;
 
-        return this.journal.find(line =>
+        return journal.find(line =>
         {
             const [name, what] = line.split(" ");
 

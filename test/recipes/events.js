@@ -98,6 +98,18 @@ const EVENTS = {
         return holder;
     },
 
+    /* Only for leaders, which get no warning of this loss. The waiter leaves first, because a break lets it overlap. */
+    async break(day, holder, waiter)
+    {
+        waiter.kill("SIGTERM");
+        await day.until("the waiter ends", () => waiter.hasEnded);
+        await day.tool("break --yes --table locks leader");
+        const next = await resumption(day, holder);
+
+        assert.strictEqual((await day.tool("show --table locks --data leader")).trim(), holder.name);
+        return next;
+    },
+
     async failure(day, holder)
     {
         day.touch(`${holder.name}/fail`);

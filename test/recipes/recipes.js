@@ -96,7 +96,7 @@ const LIBRARY_RECIPES = {
             "locks backup"),
         diesOfSigterm: true
     },
-    "cpp-leader": { build: () => native("cpp", block(LEADERS, "int main")), campaigns: true },
+    "cpp-leader": { build: () => native("cpp", block(LEADERS, "int main"), "$ADDRESS"), campaigns: true },
     "event-loop": {
         build: () => native("c", edit(read("examples/loops/job.c") + read("examples/loops/poll.c"),
             [/(?<=ddblock_|open_)file/g, "dynamodb"], ["options.path", "options.lock_table"],
