@@ -200,8 +200,9 @@ enum scheduled_verdict scheduled_check(const struct acquisition *acquisition)
         least(found.last_gap_ms != 0 ? found.last_gap_ms : job.period_ms, options->gap_before_ms);
     if (job_schedule_differs(&found, &run->schedule) &&
         run->due_unix_ms < last.begun_unix_ms + period_ms / 4 * 3) {
-        say_may_repeat(acquisition, &found,
-                       "its time is less than three quarters of the shorter period after that run");
+        say_may_repeat(
+            acquisition, &found,
+            "its time is not at least three quarters of the shorter period after that run");
     } else if (schedule_is_own_mark(run, last.begun_unix_ms) ||
                (last.begun_unix_ms > run->due_unix_ms && last.begun_unix_ms <= clock_wall_ms())) {
         report_skip(acquisition, &last, &job, &found, "");
