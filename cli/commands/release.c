@@ -1,6 +1,5 @@
 /* release.c - ddblock release: releases the lock that "ddblock acquire" has taken. */
 #include <stdio.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "commands/commands.h"
@@ -48,19 +47,21 @@ static int lost(struct hold_file *file, const char *why)
 }
 
 /* Reports a lease that cannot be judged or released here, because its deadline belongs to another
- * clock. */
+ * clock. If a release was already tried there, the work has ended under the lock, so that is only
+ * a warning. */
 static int not_from_here(struct hold_file *file)
 {
+    bool was_tried = file->state == HOLD_IN_DOUBT;
     char lease[DURATION_TEXT_SIZE];
 
-    say_event(
-        MESSAGE_LOST,
-        "%s is not released: it was acquired on another machine, before a reboot or in another "
-        "time namespace. It may stay locked until nothing has renewed it for its lease of %s; "
-        "\"ddblock show\" tells, and \"ddblock break\" frees it",
-        file->location.shown, duration_text(lease, file->client.lease_duration_ms));
+    say_event(was_tried ? MESSAGE_WARNING : MESSAGE_LOST,
+              "%s %s released: " HOLD_ELSEWHERE_TEXT ". It may stay locked for its lease of %s "
+              "after the last renewal. Check it with \"ddblock show\", or free it with "
+              "\"ddblock break\"",
+              file->location.shown, was_tried ? "may not be" : "is not",
+              duration_text(lease, file->client.lease_duration_ms));
     hold_file_remove(file);
-    return EXIT_LOST;
+    return was_tried ? EXIT_DONE : EXIT_LOST;
 }
 
 /* Releases the lock, using the exported lock that is stored in the hold file. */
@@ -85,7 +86,6 @@ static int release_exported(struct hold_file *file)
 static int conclude(struct hold_file *file, bool overrun)
 {
     char cause[HOLD_CAUSE_SIZE];
-    char boot[BOOT_TEXT_SIZE];
     char left[DURATION_TEXT_SIZE];
     char why[DURATION_TEXT_SIZE + 128];
     int64_t lease_ms = hold_file_lease_ms(file);
@@ -109,8 +109,8 @@ static int conclude(struct hold_file *file, bool overrun)
         return EXIT_STORE;
     }
     if (lease_ms == 0) {
-        return strcmp(boot_text(boot), file->boot) == 0 ? lost(file, "its lease has ended")
-                                                        : not_from_here(file);
+        return hold_file_is_from_elsewhere(file) ? not_from_here(file)
+                                                 : lost(file, "its lease has ended");
     }
     if (file->export[0] == '\0') {
         (void)snprintf(why, sizeof(why),
@@ -129,6 +129,9 @@ static int release(struct hold_file *file)
     background_await_regain(file);
     overrun = hold_file_is_overrun(file);
     if (hold_file_state_now(file) == HOLD_RELEASED) {
+        if (file->state == HOLD_IN_DOUBT && hold_file_is_from_elsewhere(file)) {
+            return not_from_here(file);
+        }
         hold_file_remove(file);
         return EXIT_DONE;
     }

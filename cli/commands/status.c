@@ -79,6 +79,9 @@ static const char *cause_text(char *text, const struct hold_file *file)
     if (hold_file_read_cause(file, text)) {
         return text;
     }
+    if (file->state == HOLD_HELD && hold_file_is_from_elsewhere(file)) {
+        return HOLD_ELSEWHERE_TEXT;
+    }
     if (file->state == HOLD_HELD && file->export[0] == '\0' && !background_lives(file)) {
         return "its background process has died";
     }

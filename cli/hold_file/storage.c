@@ -226,15 +226,21 @@ void hold_file_remove(struct hold_file *file)
     }
 }
 
-static int64_t time_until_ms(const struct hold_file *file, struct instant end)
+bool hold_file_is_from_elsewhere(const struct hold_file *file)
 {
     char boot[BOOT_TEXT_SIZE];
+
+    return strcmp(boot_text(boot), file->boot) != 0;
+}
+
+static int64_t time_until_ms(const struct hold_file *file, struct instant end)
+{
     int64_t left_ms = duration_to_ms(instant_until(clock_now(), end));
 
     if (instant_is_never(end)) {
         return INT64_MAX;
     }
-    return left_ms > 0 && strcmp(boot_text(boot), file->boot) == 0 ? left_ms : 0;
+    return left_ms > 0 && !hold_file_is_from_elsewhere(file) ? left_ms : 0;
 }
 
 int64_t hold_file_lease_ms(const struct hold_file *file)

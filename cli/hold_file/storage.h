@@ -94,6 +94,12 @@ bool hold_file_is_there(const struct hold_file *file);
 /* Removes the file, unless another file now has its path. */
 void hold_file_remove(struct hold_file *file);
 
+/* True if the file's deadlines belong to another clock, so that they cannot be judged here. */
+bool hold_file_is_from_elsewhere(const struct hold_file *file);
+
+#define HOLD_ELSEWHERE_TEXT                                                                        \
+    "it was acquired on another machine, before a reboot or in another time namespace"
+
 /* The time left in the lease; 0 if it is over, or the file is from before a reboot. */
 int64_t hold_file_lease_ms(const struct hold_file *file);
 

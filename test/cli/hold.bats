@@ -304,9 +304,15 @@ teardown() {
 @test "a reboot loses a lease, but not a fail-closed lock" {
     run -0 acquire --heartbeat 0 --lease 1h "$LOCK"
     sed -i 's/^boot = ..../boot = 0000/' "$HOLD"
-    status_is 76
+    run -76 "$DDBLOCK" status --hold-file "$HOLD"
+    [[ $output == *'another machine'* ]]
     run -76 "$DDBLOCK" release --hold-file "$HOLD"
     [[ $output == *'is not released'*'another machine'*'lease of 1 h'* ]]
+
+    run -0 acquire --heartbeat 0 --lease 1h "$LOCK.doubt"
+    sed -i 's/^boot = ..../boot = 0000/; /^state = /s/held /doubt/g' "$HOLD"
+    run -0 "$DDBLOCK" release --hold-file "$HOLD"
+    [[ $output == *'may not be released'*'another machine'* ]]
 
     run -0 acquire --fail-closed "$LOCK.closed"
     sed -i 's/^boot = ..../boot = 0000/' "$HOLD"
