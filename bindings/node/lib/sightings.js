@@ -23,17 +23,20 @@ function slotsOf([partition, sort], limit)
 
 class Sightings
 {
-    #missed = new Map(); /* the locks that an acquisition did not get */
+    #missed = new Map(); /* the locks that an acquisition did not get, oldest first */
     #saved = [];
 
     /* Notes that an acquisition with these options has failed. It may also have observed the locks in next. */
     add(id, { limit = 1, next })
     {
+        const key = JSON.stringify([id, limit]);
+
+        this.#missed.delete(key);
         if (this.#missed.size >= LOCKS_MAX)
         {
-            this.#missed.clear();
+            this.#missed.delete(this.#missed.keys().next().value);
         }
-        this.#missed.set(JSON.stringify([id, limit]), { id, limit });
+        this.#missed.set(key, { id, limit });
         for (let i = 0; i < next.length; i += 2)
         {
             this.add(next.slice(i, i + 2), { next: [] });

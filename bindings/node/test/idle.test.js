@@ -87,6 +87,26 @@ test("a reopened client remembers for how long it has seen a dead holder", async
     await live.release();
 });
 
+test("it forgets only the oldest of too many locks that it did not get", async () =>
+{
+    const options = { waitMs: 0, takeOverWaitMs: 0 };
+    const client = open();
+    const busy = await client.acquireLock("busy");
+    const Item = { id: "long dead", owner: "dead", guid: Buffer.alloc(64), fencingToken: 7, leaseDurationMs: 500 };
+
+    await support.documentClient().put({ TableName: "locks", Item }).promise();
+    for (let group = 0; group < 350; group++) /* The store is full after 335 groups. */
+    {
+        const ids = group === 300 ? [Item.id] : ["busy", ...Array.from({ length: 49 }, (_, i) => `order ${group} ${i}`)];
+
+        await assert.rejects(client.acquireLocks(ids, options), { code: "FailedToAcquireLock" });
+    }
+    await busy.release();
+    crowd();
+    await support.sleep(Item.leaseDurationMs * 1.1);
+    assert.strictEqual(await client.withLock(Item.id, options, lock => lock.fencingToken), 8);
+});
+
 test("the clean-up after a lost reply outlives its client", { timeout: 120000 }, async t =>
 {
     const proxy = await support.startProxy();
