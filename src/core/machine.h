@@ -158,11 +158,12 @@ struct machine {
     bool never_first; /* it timed out in the wait list, without sending a request */
 
     /* With a limit above 1. */
-    uint8_t slot;      /* the slot that is requested or held: 1 … params.slots */
-    uint8_t seen_slot; /* the slot whose item is in the field seen */
-    uint8_t untried;   /* slots left to try without a delay, including this one */
-    uint8_t dead_slot; /* a slot that we may soon take over, as its holder looks dead; 0: none */
-    bool long_dead;    /* that holder has been silent for two leases */
+    uint8_t slot;        /* the slot that is requested or held: 1 … params.slots */
+    uint8_t seen_slot;   /* the slot whose item is in the field seen */
+    uint8_t untried;     /* slots left to try without a delay, including this one */
+    uint8_t dead_slot;   /* a slot that we may soon take over, as its holder looks dead; 0: none */
+    bool long_dead;      /* that holder has been silent for two leases */
+    uint8_t silent_slot; /* a slot whose holder looks dead, however long its lease is; 0: none */
 
     struct queue_place queue;
 

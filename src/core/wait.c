@@ -46,7 +46,8 @@ static struct instant extra_wait_end(const struct step *step, bool long_dead)
                        duration_from_ms(more_ms));
 }
 
-/* Remembers the slot if its holder looks dead, and we could take it over within the extra wait. */
+/* Remembers the slot if its holder looks dead, and whether we could take it over within the extra
+ * wait. */
 static void note_dead(const struct step *step)
 {
     struct machine *machine = step->machine;
@@ -54,6 +55,11 @@ static void note_dead(const struct step *step)
     bool dead = machine->observing && pace_looks_dead(&machine->seen, wall_ms);
     bool long_dead = dead && pace_looks_dead(&machine->seen, wall_ms - machine->seen.lease_ms);
 
+    if (dead && !machine->seen.guarded && !machine->seen_is_pause) {
+        machine->silent_slot = machine->slot;
+    } else if (machine->silent_slot == machine->slot) {
+        machine->silent_slot = 0;
+    }
     if (dead && !instant_before(extra_wait_end(step, long_dead), queue_take_over_at(machine))) {
         machine->dead_slot = machine->slot;
         machine->long_dead = long_dead;

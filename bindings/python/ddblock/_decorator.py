@@ -86,7 +86,7 @@ def log_skip(error: NotAcquired) -> None:
 
     Only the library's message says so (add_dead_holder in messages.c), and it names the remedy.
     """
-    log = logger.warning if "; the holder looks dead" in str(error) else logger.info
+    log = logger.warning if " looks dead: set " in str(error) else logger.info
     log("skipped: %s", error)
 
 

@@ -142,12 +142,13 @@ static void add_dead_holder(ddblock_error *error, const struct machine *machine)
     const ddblock_error seen = *error;
 
     if (option[0] != '\0' && machine->observing && !machine->awaiting_take_over &&
-        machine->token == 0 && !machine->seen.guarded && !machine->seen_is_pause &&
-        pace_looks_dead(&machine->seen, clock_wall_ms())) {
+        machine->token == 0 && machine->silent_slot != 0) {
+        const char *who = machine->silent_slot == machine->seen_slot ? "the" : "another";
+
         (void)status_set(error, seen.status,
-                         "%s; the holder looks dead: set %s to at least a lease to take the lock "
+                         "%s; %s holder looks dead: set %s to at least a lease to take the lock "
                          "over",
-                         seen.message, option);
+                         seen.message, who, option);
     }
 }
 
