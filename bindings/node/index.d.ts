@@ -190,7 +190,7 @@ export interface TableOptions {
 export interface LockError extends Error {
     readonly code: string;
     readonly status: string;
-    /** Whether a later attempt may succeed. It is false if only the release failed, as the work has run. */
+    /** Whether a later attempt may succeed. It is false if withLock or "await using" fails only to release. */
     readonly retryable: boolean;
     /** The HTTP status, as in the AWS SDK, if the error is one of DynamoDB's. */
     readonly statusCode?: number;

@@ -67,13 +67,12 @@ function refusalOf(what, originalError)
     return Object.assign(errorOf(status, message, code), { name: "Error", originalError });
 }
 
-/* Returns the error for a status that the library reports for an acquisition or a release. A failed release
- * is not retryable: the library has already retried it, and the program would repeat its work. */
+/* Returns the error for a status that the library reports for an acquisition or a release. */
 function outcomeOf(what, status, message)
 {
     return status === REFUSALS[what][0]
         ? refusalOf(what, errorOf(status, message, "ConditionalCheckFailedException"))
-        : Object.assign(errorOf(status, message), what === "release" && { retryable: false });
+        : errorOf(status, message);
 }
 
 /* Wraps the cause of a loss in a LockLost error, unless it is one. The cause may be a failed release, or a failed

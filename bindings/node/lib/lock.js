@@ -164,13 +164,15 @@ class Lock extends EventEmitter
 }
 
 /* Changes the error of a failed release so that a retry loop does not repeat the work. The error may come from the
- * program's own client, so it may be frozen, or not be an object. */
+ * program's own client, so it may be frozen, be shared by several releases, or not be an object. */
 function afterWork(failure)
 {
+    const advice = "; the work has run, so do not repeat it";
+
     if (typeof failure === "object")
     {
         Reflect.set(failure, "retryable", false);
-        Reflect.set(failure, "message", `${failure.message}; the work has run, so do not repeat it`);
+        Reflect.set(failure, "message", String(failure.message).replace(advice, "") + advice);
     }
     return failure;
 }

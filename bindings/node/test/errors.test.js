@@ -7,8 +7,9 @@ const path = require("path");
 const test = require("node:test");
 
 const support = require("./support.js");
-const { FailOpen, memoryStore } = require(support.PACKAGE);
-const { errorOf } = require(path.join(support.PACKAGE, "lib", "errors.js"));
+const { FailClosed, FailOpen, memoryStore } = require(support.PACKAGE);
+const { errorOf, outcomeOf } = require(path.join(support.PACKAGE, "lib", "errors.js"));
+const { ASYNC_DISPOSE } = require(path.join(support.PACKAGE, "lib", "life.js"));
 
 const OPEN = { dynamodb: support.place(), lockTable: "locks", partitionKey: "id", leaseDurationMs: 20000 };
 
@@ -57,6 +58,33 @@ test("messages use the names of Node.js", async () =>
     await assert.rejects(attempt({}, { oncePerMs: 1000, onceSlot: 1 }), { message: only("oncePerMs.*onceSlot") });
     await assert.rejects(attempt({}, { atMostOnce: true }), { message: only("atMostOnce") });
     await assert.rejects(attempt({}, { data: "x".repeat(513) }), { message: only("data") });
+});
+
+/* Returns a client on a mock whose releases all fail with one error object. An SDK does that too, when requests
+ * share a failed refresh of the credentials. */
+function failingClient()
+{
+    const failure = Object.assign(new Error("busy"), { retryable: true });
+    const dynamodb = { get() {}, put: (_, done) => done(), delete: (_, done) => done(failure) };
+
+    return new FailClosed({ dynamodb, lockTable: "locks", partitionKey: "id", acquirePeriodMs: 1 });
+}
+
+test("an explicit release keeps its error, with and without the addon", async () =>
+{
+    const lock = await failingClient().acquireLock("a");
+
+    await assert.rejects(lock.release(), { message: "busy", retryable: true });
+    assert(outcomeOf("release", "UNAVAILABLE", "").retryable);
+});
+
+test("withLock and await using say once that the work has run", async () =>
+{
+    const expected = { message: "busy; the work has run, so do not repeat it", retryable: false };
+    const group = await failingClient().acquireLocks(["a", "b"]);
+
+    await assert.rejects(failingClient().withLock("a", () => {}), expected);
+    await assert.rejects(group[ASYNC_DISPOSE](), expected);
 });
 
 support.mustEnd();

@@ -19,7 +19,9 @@ class Error(Exception):
     status: str = "INTERNAL"
     """The C library's name for the failure, such as "NO_TABLE" or "IN_DOUBT"."""
     retryable: bool = False
-    """Whether a later attempt may succeed. It is False after a release, as the work has run."""
+    """Whether a later attempt may succeed. It is False if a `with` block or a decorated function
+    has run, and only the release failed.
+    """
     holder: LockInfo | None = None
     """The lock as it was last seen, which names its holder. It is None if that is not known."""
 

@@ -54,6 +54,7 @@ class Acquired:
         except Error as error:
             if not failed:
                 if not isinstance(error, LockLost):
+                    error.retryable = False
                     error.args = (f"{error}; the work has run, so do not repeat it",)
                 raise
             logger.info("while another exception was being raised: %s", error)
@@ -128,7 +129,6 @@ class Acquired:
         finally:
             errors = [handle.free() for handle in self._handles]
         for error in filter(None, errors):
-            error.retryable = False  # a retry would repeat the work, and not the release
             raise error
 
 

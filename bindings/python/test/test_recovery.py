@@ -92,3 +92,24 @@ def test_finished_work_is_not_retryable(table: str, proxy: Proxy, form: str) -> 
     # The last try is in doubt if the lease ends before its reply.
     assert raised.value.status in ("THROTTLED", "IN_DOUBT")
     assert not raised.value.retryable
+
+
+def test_an_explicit_release_keeps_the_class_of_its_status(table: str, proxy: Proxy) -> None:
+    with ddblock.dynamodb(table, endpoint=proxy.endpoint, lease=4) as locks:
+        held = locks.lock("a").acquire()
+        proxy.ask("on * 1+ refuse 400")
+        with pytest.raises(ddblock.Error) as raised:
+            held.release()
+    assert raised.value.retryable == (raised.value.status == "THROTTLED")
+
+
+def test_a_skip_warns_whichever_slot_is_dead(table: str, caplog: pytest.LogCaptureFixture) -> None:
+    with ddblock.dynamodb(table, lease=1, heartbeat=0) as dead, ddblock.dynamodb(table) as live:
+        held = [store.lock("a", limit=3).acquire() for store in (live, live, dead)]
+        assert held[-1].wait_lost(PATIENCE)
+        time.sleep(0.1)  # a holder stops a little before its lease ends
+        for _ in range(8):  # the first slot to try is random
+            with ddblock.dynamodb(table) as locks:
+                locks.lock("a", limit=3, skip=True, take_over_wait=0)(lambda: None)()
+    skips = [each for each in caplog.records if each.getMessage().startswith("skipped")]
+    assert [each.levelname for each in skips] == ["WARNING"] * 8
