@@ -102,6 +102,8 @@ static void explain_not_free(ddblock_error *error, const struct machine *machine
         (void)status_set(error, status, "the lock is free, but it is another waiter's turn");
     } else if (pause.state != PAUSE_NONE) {
         explain_pause(error, &machine->seen, pause.end_unix_ms, data);
+    } else if (free && machine->token == 0) {
+        (void)status_set(error, status, "the time ran out just as the lock became free");
     } else if (record_is_released(&machine->seen)) {
         /* Somebody broke the lock while we were waiting for settle_ms after a take-over. */
         (void)status_set(error, status, "the lock was released by somebody else: %s",
