@@ -70,7 +70,7 @@ has_only_full_links() {
 
 @test "the notes are the changelog's section, and need the tag, the address and a date" {
     printf '%s\n' '# Changelog' "## [$VERSION] - unreleased" '' '### Added' '' '- A [page](docs/install.md)' '  on two lines.' \
-        '- More.' '' '## [0.0.1] - 2020-01-01' '- Old.' >CHANGELOG.md
+        '- More.' '| a |' '| table |' '' '## [0.0.1] - 2020-01-01' '- Old.' >CHANGELOG.md
     run -1 scripts/release-notes "v$VERSION" "$EXAMPLE"
     [[ $output == *YYYY-MM-DD* ]]
     sed -i 's/unreleased/2030-01-02/' CHANGELOG.md
@@ -79,5 +79,5 @@ has_only_full_links() {
     run -1 scripts/release-notes "v$VERSION" https://example.net/fork
     [[ $output == *'scripts/set-address https://example.net/fork' ]]
     run -0 scripts/release-notes "v$VERSION" "$EXAMPLE"
-    [ "$output" = $'\n### Added\n\n'"- A [page]($EXAMPLE/blob/v$VERSION/docs/install.md) on two lines."$'\n- More.' ]
+    [ "$output" = $'\n### Added\n\n'"- A [page]($EXAMPLE/blob/v$VERSION/docs/install.md) on two lines."$'\n- More.\n| a |\n| table |' ]
 }
