@@ -72,11 +72,12 @@ function checkPromises(day, event)
     }
     if (admitted === undefined)
     {
-        const message = `${day.overlap()} after another copy has begun`;
+        const index = day.overlap();
+        const message = `${day.journal[index]} after another copy has begun`;
 
-        /* A copy that gets no CPU as its lease ends cannot stop in time, so only an earlier overlap proves a fault. */
-        assertPromise(!day.overlap(day.earlyJournal), message);
-        assert(!day.overlap(), message);
+        /* A copy that gets no CPU as its lease ends cannot stop in time. Any other overlap proves a fault. */
+        assertPromise(index < 0 || (index >= day.earlyJournal.length && day.stalledBefore(index)), message);
+        assert(index < 0, `${message}, but it had stalled`);
     }
     else
     {

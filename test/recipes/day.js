@@ -20,6 +20,10 @@ const { DDBLOCK, start } = require("../support/tap");
 
 const ENDPOINT = process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT;
 
+/* A copy has stalled if it falls this far behind even half of its usual pace. */
+const STALL_MS = 1000;
+const SLOW_STEP_MS = 500;
+
 class Copy
 {
     /** @type {"none" | "stall" | "reset"} What happens to its requests; see support/faults.js. */
@@ -129,6 +133,8 @@ class Day
     journal = [];
     /** @type {string[]} The part of the journal that was written before any lease could run out. */
     earlyJournal = [];
+    /** @type {{at: number, lines: number}[]} When the journal was read, and how long it was. */
+    readings = [];
 
     /** @param {import("./recipes").Recipe} recipe @param {string} programs The directory in which it was built. */
     constructor(recipe, programs)
@@ -184,6 +190,7 @@ class Day
     readJournal()
     {
         this.journal = fs.readFileSync(path.join(this.directory, "journal"), "utf8").split("\n").slice(0, -1);
+        this.readings.push({ at: performance.now(), lines: this.journal.length });
         if (performance.now() < this.earlyUntil)
         {
             this.earlyJournal = this.journal;
@@ -210,18 +217,37 @@ class Day
         }
     }
 
-    /** Returns the first line of a copy that works after another has begun.
-     * @param {string[]} [journal] @returns {string | undefined} */
-    overlap(journal = this.journal)
+    /** Returns the index of the first line of a copy that works after another has begun, or -1.
+     * @returns {number} */
+    overlap()
     {
         let holder;
 
-        return journal.find(line =>
+        return this.journal.findIndex(line =>
         {
             const [name, what] = line.split(" ");
 
             holder = what === "begins" ? name : holder;
             return what === "works" && name !== holder;
+        });
+    }
+
+    /** True if the copy that wrote this line stalled during the lease before it. Steps are counted between readings, so
+     * a late reading alone does not look like a stall. @param {number} index @returns {boolean} */
+    stalledBefore(index)
+    {
+        const step = this.journal[index];
+        const begin = this.journal.lastIndexOf(step.replace("works", "begins"), index);
+        const end = this.readings.find(({ lines }) => lines > index);
+        const readings = this.readings.filter(({ at, lines }) => lines > begin && at <= end.at);
+        let behindMs = 0;
+
+        return readings.slice(1).some(({ at, lines }, i) =>
+        {
+            const steps = this.journal.slice(readings[i].lines, lines).filter(line => line === step).length;
+
+            behindMs = Math.max(0, behindMs + at - readings[i].at - steps * SLOW_STEP_MS);
+            return behindMs > STALL_MS && at > end.at - this.leaseMs;
         });
     }
 
