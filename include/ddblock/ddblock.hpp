@@ -84,9 +84,9 @@ inline constexpr milliseconds forever{DDBLOCK_FOREVER};
 class error : public std::system_error
 {
   public:
-    explicit error(const ddblock_error &from, bool may_retry = true)
-        : std::system_error(make_error_code(from.status)), sentence_(from.message),
-          may_retry_(may_retry)
+    explicit error(const ddblock_error &from, bool may_retry = true, const char *prefix = "")
+        : std::system_error(make_error_code(from.status)),
+          sentence_(std::string(prefix) + from.message), may_retry_(may_retry)
     {
     }
 
@@ -140,7 +140,10 @@ template <typename Call> void check_release(Call &&call)
     ddblock_error failure{};
 
     if (call(&failure) != DDBLOCK_OK) {
-        throw error(failure, false);
+        bool is_outage = ddblock_status_class(failure.status) == DDBLOCK_CLASS_RETRY ||
+                         failure.status == DDBLOCK_IN_DOUBT;
+
+        throw error(failure, false, is_outage ? "only the release failed: " : "");
     }
 }
 

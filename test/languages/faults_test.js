@@ -118,5 +118,5 @@ scenario("a failed release does not invite repeating the work", { stores: ["tabl
         /* The last try is in doubt if the lease ends before its reply. */
         const message = await holder.finish("release", "THROTTLED|IN_DOUBT");
 
-        assert.match(message, language === "C++" ? /be released/ : /the work has run/);
+        assert.match(message, language === "C++" ? /only the release failed/ : /the work has run/);
     });

@@ -165,10 +165,8 @@ class Lock extends EventEmitter
 
 /* Changes the error of a failed release so that a retry loop does not repeat the work. The error may come from the
  * program's own client, so it may be frozen, be shared by several releases, or not be an object. */
-function afterWork(failure)
+function afterWork(failure, advice)
 {
-    const advice = "; the work has run, so do not repeat it";
-
     if (typeof failure === "object")
     {
         Reflect.set(failure, "retryable", false);
@@ -179,7 +177,7 @@ function afterWork(failure)
 
 /* Releases the lock, and throws if it was lost or the release fails. It does not throw if the program has already
  * released the lock itself, because that call reported the outcome. */
-async function endScope(lock, isDone)
+async function endScope(lock, isDone, advice)
 {
     const life = lock[LIFE];
     const wasLetGo = life.letGo;
@@ -188,14 +186,14 @@ async function endScope(lock, isDone)
 
     if (error && !wasLetGo)
     {
-        throw error.status === "LOST" ? error : afterWork(error);
+        throw error.status === "LOST" ? error : afterWork(error, advice);
     }
 }
 
-/* For "await using". */
+/* For "await using", which does not tell us whether its block threw. */
 Lock.prototype[ASYNC_DISPOSE] = function()
 {
-    return endScope(this, false);
+    return endScope(this, false, "; this error is only about the release, so it is no reason to repeat the work");
 };
 
 /* Starts an acquisition, and calls back with an error or the lock. createImpl(tell) returns the LibraryLock or
@@ -250,7 +248,7 @@ async function workUnder(lock, work, isJob)
         /* Node's own functions wrap the reason of a signal in an AbortError. */
         throw signal.aborted && error?.cause === signal.reason ? signal.reason : error;
     }
-    await endScope(lock, isJob && !lock[LIFE].hasFailed);
+    await endScope(lock, isJob && !lock[LIFE].hasFailed, "; the work has run, so do not repeat it");
     return result;
 }
 

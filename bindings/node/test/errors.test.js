@@ -78,13 +78,14 @@ test("an explicit release keeps its error, with and without the addon", async ()
     assert(outcomeOf("release", "UNAVAILABLE", "").retryable);
 });
 
-test("withLock and await using say once that the work has run", async () =>
+test("withLock and await using say once not to repeat the work", async () =>
 {
     const expected = { message: "busy; the work has run, so do not repeat it", retryable: false };
     const group = await failingClient().acquireLocks(["a", "b"]);
 
     await assert.rejects(failingClient().withLock("a", () => {}), expected);
-    await assert.rejects(group[ASYNC_DISPOSE](), expected);
+    await assert.rejects(group[ASYNC_DISPOSE](),
+        { ...expected, message: "busy; this error is only about the release, so it is no reason to repeat the work" });
 });
 
 support.mustEnd();
