@@ -166,11 +166,12 @@ static int report(const struct pause *pause)
         } else if (exit_from_status(result->status) == EXIT_STORE) {
             /* A write without a reply may have been carried out. */
             say_event(
-                MESSAGE_ERROR, "%s: %s: %s", pause->slots[i].shown,
+                MESSAGE_ERROR, "%s: %s: %s%s", pause->slots[i].shown,
                 pause->pausing.was_paused[i]
                     ? "the extension is not confirmed, so the pause ends at the old or the new time"
                     : "the pause is not confirmed",
-                result->message);
+                result->message,
+                pause->pausing.was_paused[i] ? "" : "; any earlier pause still holds");
         } else {
             (void)fail_for(pause->slots[i].shown, result);
         }

@@ -165,7 +165,10 @@ int command_status(int argc, char **argv)
         int64_t remaining_ms;
 
         background_await_regain(&file);
-        state = hold_file_state_now(&file);
+        /* Only the clock that set the deadline can tell that the doubt is over. */
+        state = file.state == HOLD_IN_DOUBT && hold_file_is_from_elsewhere(&file)
+                    ? HOLD_IN_DOUBT
+                    : hold_file_state_now(&file);
         remaining_ms = hold_file_remaining_ms(&file);
         /* The lease expired between the two calls above. */
         if (state == HOLD_HELD && remaining_ms == 0) {

@@ -154,10 +154,12 @@ bool scheduled_report_busy(const struct acquisition *acquisition, const ddblock_
                        "time, or give it a longer --wait",
                        cause);
     } else if (is_late(acquisition)) {
-        (void)snprintf(reason, sizeof(reason),
-                       "this start is late for that time, and %.300s. Check that the scheduler has "
-                       "the same expression and time zone; if it retries on purpose, add --quiet",
-                       cause);
+        (void)snprintf(
+            reason, sizeof(reason),
+            "this start is late for that time, and %.300s. That run is still working, or was "
+            "killed and its lease has not ended; a longer --wait lets a restart take over. If this "
+            "is not a restart, compare the scheduler's expression and time zone",
+            cause);
     } else {
         return false;
     }

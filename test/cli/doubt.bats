@@ -269,3 +269,19 @@ run_is_reported() {
     run -75 ddblock run -n "$LOCK" -- true
     [[ $output == *paused* ]]
 }
+
+@test "an extension that only gets errors says that the earlier pause holds" {
+    ddblock pause --create --for 1h "$LOCK"
+    proxy on UpdateItem 1+ refuse 500
+    run -69 ddblock pause --for 2h --wait 0 "$LOCK"
+    [[ $output == *'any earlier pause still holds'* ]]
+    proxy clear
+    run -75 ddblock run -n "$LOCK" -- true
+}
+
+@test "a failed take-over is logged as a write" {
+    ddblock acquire --heartbeat 0 --lease 3s --hold-file "$BATS_TEST_TMPDIR/hold" "$LOCK"
+    proxy on UpdateItem 1 refuse 500 match :seen
+    run -0 ddblock run "$LOCK" -- true
+    [[ $output == *'a write to the lock failed and is retried: '* ]]
+}

@@ -311,6 +311,8 @@ teardown() {
 
     run -0 acquire --heartbeat 0 --lease 1h "$LOCK.doubt"
     sed -i 's/^boot = ..../boot = 0000/; /^state = /s/held /doubt/g' "$HOLD"
+    run -76 "$DDBLOCK" status --hold-file "$HOLD"
+    [[ $output == *"in doubt"* ]]
     run -0 "$DDBLOCK" release --hold-file "$HOLD"
     [[ $output == *'may not be released'*'another machine'* ]]
 

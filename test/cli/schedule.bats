@@ -315,7 +315,7 @@ overrun() {
     run -75 at "07 04:00" ddblock run --schedule @hourly --no-wait "$LOCK" -- true
     [[ $output == *"is not run for 2030-01-07T04:00:00+00:00 (UTC): the lock is held"*"not for this time"* ]]
     run -75 at "07 03:30" ddblock run --schedule @hourly --no-wait "$LOCK" -- true
-    [[ $output == *"this start is late"* ]]
+    [[ $output == *"this start is late"*"or was killed"* ]]
     run -75 at "07 03:30" ddblock run --schedule @hourly --no-wait --quiet "$LOCK" -- true
     [ -z "$output" ]
     run -75 at "07 04:00" ddblock run --schedule @hourly --no-wait --json-log "$LOCK" -- true

@@ -117,7 +117,8 @@ static void log_failure(const struct lock_task *task, const char *name)
 
     if (machine->state < STATE_HELD) {
         engine_log(task->lock->engine, DDBLOCK_LOG_WARNING, LOG_TOPIC_GENERAL,
-                   "%s: a read of the lock failed and is retried: %s", name, failure);
+                   "%s: a %s the lock failed and is retried: %s", name,
+                   task->was_reading ? "read of" : "write to", failure);
     } else if (left.ns <= 0) { /* the lease has already ended */
         engine_log(task->lock->engine, DDBLOCK_LOG_WARNING, LOG_TOPIC_GENERAL,
                    "%s: a heartbeat failed and is retried: %s", name, failure);

@@ -110,6 +110,8 @@ static struct effects step(struct task *base, const struct event *event)
     struct record holder;
     struct effects effects;
 
+    task->was_reading =
+        task->machine.under_way == REQUEST_READ || task->machine.under_way == REQUEST_READ_LATEST;
     if (event->kind == EVENT_WAIT_LIST) {
         holder = holder_in_wait_list(task);
         own.holder = &holder;
