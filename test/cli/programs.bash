@@ -54,6 +54,8 @@ next_is_alone() {
     wait_until sh -c '[ -e alone ] || grep -q "the command ended" next.log'
     [ -e alone ] || {
         cat next.log "$BATS_TEST_TMPDIR/err"
+        # A slow machine may not end a job before a take-over, but a release must wait for its end.
+        grep -q "was taken over from" next.log || assert_promise [ -z "$(grep ':State:.[^X]' next.log)" ]
         return 1
     }
 }

@@ -40,7 +40,8 @@ start_without_prctl() {
 }
 
 next_holder_is_alone() {
-    ddblock run --quiet --wait 30s "$LOCK" -- sh -c '! grep -s "^State:.[^Z]" "/proc/$(cat pid)/status"'
+    ddblock run --quiet --wait 30s "$LOCK" -- sh -c '! grep -s "^State:.[^ZX]" "/proc/$(cat pid)/status" || touch overlap'
+    assert_promise [ ! -e overlap ]
 }
 
 @test "without prctl, the lock is kept for the command's group" {

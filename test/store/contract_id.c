@@ -194,7 +194,7 @@ TEST(every_request_has_one_reply)
     struct lock_id *ids[2] = {contract_id(), contract_id()};
     bool *replied = calloc(count, sizeof(*replied));
     struct request *asks = calloc(count, sizeof(*asks));
-    size_t applied = 0;
+    size_t winners[2] = {0};
     size_t replies = 0;
 
     assert_non_null(replied);
@@ -219,12 +219,13 @@ TEST(every_request_has_one_reply)
         assert_false(replied[reply->tag]);
         replied[reply->tag] = true;
         replies++;
-        applied += reply->outcome.kind == OUTCOME_APPLIED;
+        winners[reply->tag % 2] += reply->outcome.kind == OUTCOME_APPLIED;
+        assert_promise(winners[reply->tag % 2] <= 1);
         assert_true(reply->outcome.kind == OUTCOME_APPLIED ||
                     reply->outcome.kind == OUTCOME_FOUND || reply->outcome.kind == OUTCOME_REFUSED);
     }
     assert_null(backend_take_reply(store));
-    assert_int_equal(applied, count > 3 ? 2 : 1); /* each lock has one winner */
+    assert_int_equal(winners[0] + winners[1], count > 3 ? 2 : 1); /* each lock has one winner */
     free(replied);
     free(asks);
     lock_id_destroy(ids[0]);
