@@ -174,9 +174,12 @@ def check(commit: str, build: Path, suite: str) -> None:
         PYTHONPATH=f"{build}/bindings/python",
         PYTHONPYCACHEPREFIX=f"{ROOT}/build/cache/python",
     )
-    if complaints := judge(suite, *run_suite(suites[suite]), listed):
+    status, cases = run_suite(suites[suite])
+    if complaints := judge(suite, status, cases, listed):
         sys.exit("\n".join([*sorted(complaints), f"The suite is {copy / suites[suite]}"]))
     shutil.rmtree(copy)
+    if all(case.outcome == "skipped" for case in cases):
+        sys.exit(SKIPPED)
 
 
 if __name__ == "__main__":

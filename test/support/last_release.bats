@@ -73,6 +73,12 @@ only_listed_cases_fail() {
     [[ $output == *"did not run to its end"* ]]
 }
 
+@test "a suite whose cases are all skipped does not count as passed" {
+    printf '@test "a" {\n%s\n}\n' skip >test/cli/a.bats
+    commit
+    run -77 suite cli_a
+}
+
 @test "an overlap in an old test is reported as a broken promise" {
     printf '@test "a" {\n%s\n%s\n}\n' 'touch overlap' '[ ! -e overlap ]' >test/cli/a.bats
     commit
