@@ -101,7 +101,8 @@ static const struct help help = {
         "\"ddblock help acquire\" shows all options, an example and the exit statuses.\n",
     .statuses =
         {
-            {EXIT_DONE, "the lock is held; with any other status it is not"},
+            {EXIT_DONE, "the lock is held, unless you gave --conflict-exit-code 0; with any\n"
+                        "other status it is not"},
             {EXIT_USAGE, NULL},
             {EXIT_STORE, NULL},
             {EXIT_FAULT, NULL},
