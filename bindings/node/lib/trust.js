@@ -1,7 +1,6 @@
 /* trust.js - finds the CA certificates that Node.js trusts, so that the library connects wherever the SDK does. */
 "use strict";
 
-const { X509Certificate } = require("crypto");
 const fs = require("fs");
 const path = require("path");
 
@@ -34,6 +33,8 @@ function isIntact(certificate)
         {
             verdicts.clear();
         }
+        const { X509Certificate } = require("crypto"); /* Loading it takes milliseconds, and few programs get here. */
+
         verdicts.set(certificate, isRoot(certificate) || attempt(() => new X509Certificate(certificate)) !== undefined);
     }
     return verdicts.get(certificate);
@@ -86,7 +87,10 @@ function findDefaults()
     const tls = require("tls"); /* Programs that use only a lock file need not load this module. */
     const roots = new Set(tls.rootCertificates);
     const env = startEnvironment();
-    const usesOpenssl = /--use[-_]openssl[-_]ca/.test(`${process.env.NODE_OPTIONS} ${process.execArgv.join(" ")}`);
+    const flags = process.execArgv.filter(word => word.startsWith("--")).join(" "); /* not the program of -e */
+    /* What --env-file has set is only in process.env. */
+    const options = env.NODE_OPTIONS ?? (flags.includes("--env-file") ? process.env.NODE_OPTIONS : "");
+    const usesOpenssl = /--use[-_]openssl[-_]ca/.test(`${options} ${flags}`);
     const files = [env.NODE_EXTRA_CA_CERTS, ...usesOpenssl ? opensslFiles(env) : []];
     const texts = files.map(file => file && attempt(() => fs.readFileSync(path.resolve(START_DIRECTORY, file))));
 

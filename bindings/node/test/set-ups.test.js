@@ -185,4 +185,12 @@ test("the ca of an agent of SDK 3", () => expect(WORKS, administer(`
 test("as in Node.js, it is too late to set NODE_EXTRA_CA_CERTS in the program", () =>
     expect(UNTRUSTED, administer("process.env.NODE_EXTRA_CA_CERTS = 'good';"), {}));
 
+test("changing NODE_OPTIONS for child processes does not change what is trusted", async () =>
+{
+    const env = { SSL_CERT_DIR: "hashed" };
+
+    await expect(UNTRUSTED, administer("process.env.NODE_OPTIONS = '--use-openssl-ca';"), { env });
+    await expect(WORKS, administer("delete process.env.NODE_OPTIONS;"), { env: { ...env, NODE_OPTIONS: "--use-openssl-ca" } });
+});
+
 support.mustEnd();
