@@ -137,6 +137,7 @@ struct aws_settings *aws_settings_create(const ddblock_dynamodb_options *options
     }
     settings->base.options = *options;
     settings->base.environment = (struct environment){copy_get, settings, NULL};
+    settings->base.may_inherit = options->environment != NULL && options->credentials != NULL;
     ok = copy_options(&settings->base.options);
     for (size_t i = 0; i < NAMES; i++) {
         const char *value = options->environment != NULL ? find_in(options->environment, names[i])

@@ -6,6 +6,7 @@
 #define AWS_SETTINGS_H
 
 #include <stdatomic.h>
+#include <stdbool.h>
 
 #include "aws/environment.h"
 #include "ddblock/ddblock.h"
@@ -14,6 +15,9 @@ struct aws_settings {
     ddblock_dynamodb_options options; /* without the names of the table's keys */
     struct environment environment;   /* has only AWS's variables and HOME */
     atomic_bool closing;              /* tells the sources of credentials to give up */
+    /* The store may have been reopened by a binding, whose credentials function then first returns
+     * the credentials of the earlier store. */
+    bool may_inherit;
 };
 
 /* Copies the options and the environment. Returns NULL if there is no memory. */

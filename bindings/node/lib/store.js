@@ -6,6 +6,12 @@ const { loadAddon } = require("./native.js");
 const { errorOf, thrownError } = require("./errors.js");
 const { trustOptions } = require("./trust.js");
 
+/* Credentials that expire sooner than this are about to be replaced, so a reopened store does not inherit them. */
+const INHERITED_LIFE_MS_MIN = 5 * 60 * 1000;
+
+/* Maps each store to the credentials that it was last given. A property would show them to whoever logs the store. */
+const lastCredentials = new WeakMap();
+
 class Store
 {
     fenceTable; /* the table name in the fences of a memory store, which has no lockTable */
@@ -45,9 +51,10 @@ async function credentialsOf(findCredentials)
 }
 
 /* Gives the library the program's credentials, or the reason why there are none. The library is waiting for either. */
-async function answer(weakStore, findCredentials)
+async function answer(weakStore, findCredentials, inherited)
 {
-    const given = await credentialsOf(findCredentials);
+    const canInherit = inherited !== undefined && (inherited.expiresUnixMs ?? Infinity) - Date.now() > INHERITED_LIFE_MS_MIN;
+    const given = canInherit ? inherited : await credentialsOf(findCredentials);
     const store = weakStore.deref();
     const addon = loadAddon();
     if (store === undefined)
@@ -57,6 +64,10 @@ async function answer(weakStore, findCredentials)
     try
     {
         addon.giveCredentials(store, given);
+        if (typeof given !== "string")
+        {
+            lastCredentials.set(store, given);
+        }
     }
     catch (error) /* The addon refuses values that are not strings, are too long, or contain a NUL. */
     {
@@ -82,15 +93,23 @@ async function optionsWithCredentials(place, table)
     return { ...optionsOf(place, table), ...credentials };
 }
 
-/* previous is the suspended store that the new one replaces, if any. */
+/* previous is the suspended store that the new one replaces, if any. The new one begins with its credentials, because
+ * the program may since have changed their source to suit another client. */
 function openStore(place, table, previous)
 {
     const store = new Store();
     const weakStore = new WeakRef(store); /* The addon keeps the callback, which must not keep the store alive. */
     const { findCredentials } = place;
+    let inherited = lastCredentials.get(previous);
 
-    loadAddon().openStore(store, optionsOf(place, table),
-        findCredentials && (() => void answer(weakStore, findCredentials)), previous);
+    function ask()
+    {
+        void answer(weakStore, findCredentials, inherited);
+        inherited = undefined;
+    }
+
+    lastCredentials.set(store, inherited);
+    loadAddon().openStore(store, optionsOf(place, table), findCredentials && ask, previous);
     return store;
 }
 

@@ -2,6 +2,8 @@
 "use strict";
 
 const assert = require("assert");
+const { once } = require("events");
+const http = require("http");
 const test = require("node:test");
 
 const support = require("./support.js");
@@ -25,7 +27,8 @@ test.before(() => support.createTable("locks"));
 test("a client is reopened only once, and its metrics continue", async () =>
 {
     let openings = 0;
-    const client = open({ dynamodb: { ...support.place(), credentials: () => (openings++, support.KEYS) } });
+    const keys = { ...support.KEYS, expiration: Date.now() + 290000 }; /* too soon for a reopened store to keep them */
+    const client = open({ dynamodb: { ...support.place(), credentials: () => (openings++, keys) } });
     const use = () => client.withLock("counted", () => {});
 
     await use();
@@ -70,6 +73,32 @@ test("a reopened client has the credentials of its own environment", async () =>
     crowd();
     await ours.withLock("own", () => {});
     await assert.rejects(theirs.acquireLock("own"), { status: "NO_TABLE" });
+});
+
+/* The emulator accepts any key, so a fake table refuses the wrong ones. */
+test("a reopened client keeps its credentials until they are refused", async t =>
+{
+    let accepted = "FIRST";
+    const signers = [];
+    const server = http.createServer((request, reply) =>
+    {
+        signers.push(/Credential=(\w+)/.exec(request.headers.authorization)[1]);
+        reply.writeHead(signers.at(-1) === accepted ? 200 : 400, { connection: "close" });
+        reply.end(JSON.stringify(reply.statusCode === 200 ? {} : { __type: "com.amazon.coral.service#ExpiredTokenException" }));
+    }).listen(0, "127.0.0.1");
+
+    t.after(() => server.close());
+    await once(server, "listening");
+    const credentials = { ...support.KEYS, accessKeyId: accepted };
+    const client = open({ dynamodb: { ...support.place(`http://127.0.0.1:${server.address().port}`), credentials } });
+
+    await client.showLock("own");
+    credentials.accessKeyId = "SECOND";
+    crowd();
+    await client.showLock("own");
+    accepted = "SECOND";
+    await client.showLock("own");
+    assert.deepStrictEqual(signers, ["FIRST", "FIRST", "FIRST", "SECOND"]);
 });
 
 test("a reopened client remembers for how long it has seen a dead holder", async () =>

@@ -23,6 +23,7 @@ struct provider {
     pthread_mutex_t mutex; /* guards the fields below */
     bool running;          /* the thread has not ended, and the waker is open */
     bool closed;
+    bool forced; /* provider_force() has been called before */
     bool wanted;
     struct instant wanted_at;
     struct refresh refresh;
@@ -184,6 +185,10 @@ bool provider_force(struct provider *provider, bool urgent)
 
     (void)pthread_mutex_lock(&provider->mutex);
     at = refresh_force_at(&provider->refresh, urgent);
+    if (provider->settings->may_inherit && !provider->forced) {
+        at = clock_now();
+    }
+    provider->forced = true;
     allowed = provider->wanted || urgent || !instant_before(clock_now(), at);
     if (allowed) {
         want(provider, at);

@@ -35,7 +35,8 @@ void provider_ask(struct provider *provider);
 /* Asks the sources again because AWS has refused the latest credentials. Returns true if they will
  * be asked. If the sources answered only a moment ago, an urgent call schedules the attempt for a
  * little later. A call that is not urgent then returns false, unless an attempt is already
- * pending. */
+ * pending. With may_inherit in the settings, the first call always asks at once, because the
+ * credentials may be much older than the answer. */
 bool provider_force(struct provider *provider, bool urgent);
 
 /* True while a request from provider_ask() or provider_force() is pending. */
