@@ -210,8 +210,8 @@ static char *describe(const struct waiting *waiting, ddblock_lock *lock, char *l
     } else if (waiting->ahead >= 0) {
         (void)snprintf(line, size, "waiting for %s: %snot held", waiting->location->shown, place);
     } else {
-        (void)snprintf(line, size, "waiting for %s: no usable answer for %s",
-                       waiting->location->shown, duration_text(duration, waiting_ms(waiting)));
+        (void)snprintf(line, size, "waiting for %s: no answer for %s", waiting->location->shown,
+                       duration_text(duration, waiting_ms(waiting)));
     }
     return line;
 }

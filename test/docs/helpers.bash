@@ -52,7 +52,7 @@ session() {
         [ "${line:0:2}" = '$ ' ] || continue
         printf '%s\n' "$line"
         bash -c "${line:2}" 2>&1 </dev/null || echo "(the command failed with status $?)"
-    done | sed -E '/^ddblock: waiting for .*: no usable answer for /d
+    done | sed -E '/^ddblock: waiting for .*: no answer for /d
                    s/^note: connection: a request takes .*/table tenant-locks is as it should be/'
 }
 
