@@ -60,7 +60,8 @@ TEST_WITH(a_held_lock_is_refused_with_its_holder, set_up, tear_down)
                      DDBLOCK_NOT_ACQUIRED);
     assert_null(second);
     assert_int_equal(error.status, DDBLOCK_NOT_ACQUIRED);
-    assert_string_equal(error.message, "the lock is held by test (token 1, lease 60000 ms)");
+    assert_string_equal(error.message, "the lock is held by test (token 1, lease 60000 ms); "
+                                       "another call of this client was ahead");
     assert_int_equal(ddblock_release(lock, NULL), DDBLOCK_OK);
 }
 
@@ -198,7 +199,8 @@ TEST_WITH(a_fail_closed_lock_has_no_end_and_is_deleted, set_up, tear_down)
     assert_int_equal(ddblock_lock_fencing_token(lock), 0);
     assert_true(ddblock_lock_remaining_ms(lock) == INT64_MAX);
     assert_int_equal(ddblock_acquire(client, &f->id, NULL, &second, &error), DDBLOCK_NOT_ACQUIRED);
-    assert_string_equal(error.message, "the lock is held by test");
+    assert_string_equal(error.message,
+                        "the lock is held by test; another call of this client was ahead");
     assert_int_equal(ddblock_acquire(f->client, &f->id, NULL, &second, &error), DDBLOCK_WRONG_KIND);
     assert_int_equal(ddblock_release(lock, NULL), DDBLOCK_OK);
     assert_int_equal(ddblock_show(f->store, &f->id, &info, NULL), DDBLOCK_OK);
