@@ -12,10 +12,6 @@ setup() {
     node_test api replay own-client programs
 }
 
-@test "both packages with the same certificates, agents and proxies, and with a client for each request" {
-    node_test set-ups
-}
-
 @test "its internals, and the package loaded more than once" {
     node_test original-internals copies
 }

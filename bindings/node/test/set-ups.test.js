@@ -15,7 +15,7 @@ const tls = require("tls");
 const support = require("./support.js");
 
 const ORIGINAL = path.join(support.MODULES, "dynamodb-lock-client");
-const HANDLERS = path.join(__dirname, "programs", "handlers.js");
+const HANDLERS = path.join(__dirname, "handlers.js");
 const CALLS = Number(process.env.NODE_TEST_CALLS ?? 200);
 const WORKS = /^done/m;
 const UNTRUSTED = /self.signed/;

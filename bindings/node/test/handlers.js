@@ -13,7 +13,7 @@ const tls = require("tls");
 const { promisify } = require("util");
 const { Worker, isMainThread } = require("worker_threads");
 
-const support = require("../support.js");
+const support = require("./support.js");
 
 const { FailOpen } = require(process.argv[2]);
 const { endpoint, agent, proxyPort, calls = 1, atOnce = 1, copies, closes, sharesSdk } = JSON.parse(process.argv[3]);

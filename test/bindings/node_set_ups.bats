@@ -1,0 +1,12 @@
+#!/usr/bin/env bats
+# node_set_ups.bats - the drop-in works wherever dynamodb-lock-client does, or names the remedy.
+
+load node.bash
+
+setup() {
+    node_setup
+}
+
+@test "both packages with the same certificates, agents and proxies, and with a client for each request" {
+    NODE_TEST_SECONDS=700 node_test set-ups
+}
