@@ -205,8 +205,9 @@ void aws_session_ask(struct aws_session *session)
     }
 }
 
-/* Fetches the provider's latest result, if there is one. */
-static void hear(struct aws_session *session)
+/* Fetches the provider's latest result, if there is one. awaited says that a call is waiting for
+ * it. */
+static void hear(struct aws_session *session, bool awaited)
 {
     struct credentials *credentials = NULL;
     ddblock_error failure = {0};
@@ -224,7 +225,7 @@ static void hear(struct aws_session *session)
         session->failure = failure;
         session->refused = false; /* the old credentials stay in use */
         /* A failure that ends the waiting call is not logged, because that call reports it. */
-        if (session->credentials != NULL || status_is_retryable(failure.status)) {
+        if (!awaited || session->credentials != NULL || status_is_retryable(failure.status)) {
             aws_settings_log(session->settings, DDBLOCK_LOG_WARNING, "no new credentials: %s",
                              failure.message);
         }
@@ -241,7 +242,7 @@ enum aws_state aws_session_state(struct aws_session *session, ddblock_error *err
     }
     /* Check this before hear(), so that a result that arrives in between is not missed. */
     asked = provider_is_asked(session->provider);
-    hear(session);
+    hear(session, error != NULL);
     if (session->credentials != NULL && !(session->refused && asked)) {
         return AWS_READY;
     }

@@ -36,7 +36,8 @@ enum aws_state {
     AWS_FAILED,  /* no credentials were found; aws_session_ask() tries again */
 };
 
-/* Returns the current state, and fills in error if it is AWS_FAILED. */
+/* Returns the current state, and fills in error if it is AWS_FAILED. If error is NULL, a new
+ * failure is logged instead. */
 enum aws_state aws_session_state(struct aws_session *session, ddblock_error *error);
 
 /* Returns a number that identifies the current credentials, for

@@ -132,6 +132,28 @@ TEST(keys_are_fetched_when_they_are_needed)
     aws_session_destroy(session, false);
 }
 
+TEST(a_failure_is_logged_only_if_no_call_reports_it)
+{
+    char warning[256] = "";
+    ddblock_dynamodb_options options = {
+        .region = "eu-west-1", .log = take_warning, .log_user = warning};
+    struct fake_source *source = fake_source_create();
+    struct aws_session *session;
+    ddblock_error error = {0};
+
+    fake_source_set(source, &options);
+    session = opened(&options, FAKE_ENVIRONMENT(NULL));
+    fake_source_refuse(source, DDBLOCK_NO_CREDENTIALS, "the role is gone");
+    fake_source_refuse(source, DDBLOCK_NO_CREDENTIALS, "the role is still gone");
+    aws_session_ask(session);
+    assert_int_equal(settled(session, &error), AWS_FAILED);
+    assert_string_equal(warning, "");
+    aws_session_ask(session);
+    assert_int_equal(settled(session, NULL), AWS_FAILED);
+    assert_string_equal(warning, "no new credentials: the role is still gone");
+    aws_session_destroy(session, false);
+}
+
 TEST(a_source_that_fails_is_asked_again)
 {
     struct fake_source *source = fake_source_create();
