@@ -1,7 +1,7 @@
 /* run.c - ddblock run: runs a command while holding a lock. */
 #include <errno.h>
-#include <poll.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -172,8 +172,9 @@ static struct run_result release(struct run *run, struct run_result result)
 }
 
 /* Slow connecting may have used up so much of a short lease that the job could not start. The first
- * heartbeat is then under way on the open connection, so this waits a moment for its reply. */
-static void await_heartbeats(const struct run *run, const struct kill_times *kill_times)
+ * heartbeat is then under way on the open connection, so this waits a moment for its reply.
+ * Returns the signal that has asked ddblock to end meanwhile, or 0. */
+static int await_heartbeats(const struct run *run, const struct kill_times *kill_times)
 {
     enum { WAIT_MS_MAX = 1000, CHECK_MS = 10 };
     int waited_ms = 0;
@@ -181,13 +182,19 @@ static void await_heartbeats(const struct run *run, const struct kill_times *kil
     for (size_t i = 0; i < run->group.count; i++) {
         for (; waited_ms < WAIT_MS_MAX; waited_ms += CHECK_MS) {
             int64_t left_ms = ddblock_lock_remaining_ms(run->group.locks[i].lock);
+            int signal;
 
             if (left_ms <= 0 || kill_times_action(kill_times, left_ms) == KILL_ACTION_NOTHING) {
                 break;
             }
             (void)poll(NULL, 0, CHECK_MS);
+            signal = lock_session_take_signals(run->session);
+            if (signal != 0) {
+                return signal;
+            }
         }
     }
+    return 0;
 }
 
 /* Runs the command under the lock. */
@@ -220,13 +227,18 @@ static struct run_result run_command(struct run *run)
     };
     struct run_result result;
     int exec_errno = 0;
+    int signal;
 
     for (size_t i = 0; i < run->group.count; i++) {
         locks[i] = (struct supervised){run->group.locks[i].lock, run->group.locks[i].held.shown};
     }
     kill_times_init(&options.config.kill_times, run_options->lock_options.client.lease_duration_ms,
                     run_options->on_lost == ON_LOST_KILL ? 0 : run_options->grace_ms);
-    await_heartbeats(run, &options.config.kill_times);
+    signal = await_heartbeats(run, &options.config.kill_times);
+    if (signal != 0) {
+        say_event(MESSAGE_CANCELLED, "SIG%s: the command was not started", sigabbrev_np(signal));
+        return (struct run_result){RUN_NOT_STARTED, EXIT_SIGNAL + signal};
+    }
     if (run->group.count > 1) {
         events->other_fd = ddblock_client_event_fd(run->session->client);
     }

@@ -69,10 +69,11 @@ function promisedMs(lease)
 }
 
 /* "faults" are there from the start. "later" begin under the job, which then runs for a whole lease, or for "seconds".
- * "replies" says how many the fronts must have sent, by HTTP status. */
+ * "replies" says how many the fronts must have sent, by HTTP status. "after" is a message to wait for. */
 const CONDITIONS = {
     "the promised outage, with a lease of a minute": { lease: 60, later: { outageMs: promisedMs("1 min") } },
     "the address moves, and the first name server dies": { lease: 60, faults: { nameServers: 2 }, later: { ...MOVED, ...FIRST_DEAD } },
+    "a container is stopped while a heartbeat tries to connect": { lease: 60, later: { down: true }, seconds: 28, stopped: true, status: 143 },
     "an outage of 20 s": { lease: 30, later: { down: true }, upAfterMs: 20000 },
     "one of two addresses returns from an outage": { lease: 30, faults: BOTH, later: { down: true, oldDead: true }, upAfterMs: 17000 },
     "the connection closes, and handshakes get slow": { lease: 30, later: { connections: "closed", handshakeMs: 2200 } },
@@ -97,6 +98,10 @@ const CONDITIONS = {
     "a dead first name server, without waiting": { flags: "--no-wait", faults: FIRST_DEAD },
     "a dead first name server, with a lease that is over by then": { lease: 4, faults: FIRST_DEAD },
     "a dead first name server, with a lease that is nearly over by then": { lease: 7, faults: FIRST_DEAD, later: {} },
+    "a job that is stopped before its first heartbeat does not start": {
+        flags: "--verbose --wait 60s --lease 7s", faults: { ...FIRST_DEAD, replyMs: 500 },
+        after: /acquired/, stopped: true, status: 143, says: /^(?!.*the command runs)/s
+    },
     "a dead first name server, fail-closed": { flags: "--fail-closed --wait 60s", faults: FIRST_DEAD },
     "a dead first name server, for a list": { command: `list --table ${TABLE}`, faults: FIRST_DEAD },
     "a dead first name server, for a new table": { command: `table create ${TABLE}-2`, faults: FIRST_DEAD },
@@ -143,6 +148,12 @@ async function play(network, condition)
             setTimeout(() => network.change({ down: false }), condition.upAfterMs).unref();
         }
         await Promise.race([sleep(seconds * 1000), child.ended]);
+    }
+    if (condition.after)
+    {
+        const said = new Promise(resolve => child.stderr.on("data", text => condition.after.test(text) && resolve()));
+
+        await Promise.race([said, child.ended]);
     }
     if (condition.stopped) /* as by "docker stop" */
     {
