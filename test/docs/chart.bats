@@ -8,10 +8,10 @@ widths() {
 }
 
 @test "figures of one magnitude have one scale" {
-    [ "$(widths 300 2,100 3,000 1,200)" = '22 148 211 85' ]
+    [ "$(widths 300 2,100 3,000 1,200)" = '17 116 166 67' ]
 }
 
 @test "two small figures can be compared beside large ones, whose bars are cut" {
-    [ "$(widths 30 980 4,800 24)" = '106 210 4 3 2 210 4 3 2 85' ]
-    [ "$(widths 24 980 4,800 30)" = '85 210 4 3 2 210 4 3 2 106' ]
+    [ "$(widths 30 980 4,800 24)" = '83 165 4 3 2 165 4 3 2 67' ]
+    [ "$(widths 24 980 4,800 30)" = '67 165 4 3 2 165 4 3 2 83' ]
 }
