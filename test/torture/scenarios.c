@@ -306,7 +306,13 @@ static void stand_in_line(struct world *world)
         (void)ddblock_client_event_fd(client);
         while (ddblock_client_next_event(client, &event) == DDBLOCK_OK) {
         }
-        (void)ddblock_client_release_all(client, WAIT_MS, NULL);
+        /* The handles have one owner, so the item cannot be judged by the release of just one. */
+        if (ddblock_client_release_all(client, WAIT_MS, NULL) != DDBLOCK_OK) {
+            for (int i = 0; i < 2; i++) {
+                (void)ddblock_release(locks[i], NULL);
+                locks[i] = NULL;
+            }
+        }
     }
     world_release(world, locks[0]);
     world_release(world, locks[1]);
