@@ -3,8 +3,9 @@
 
 load node.bash
 
+# This uses the release build. With sanitizers, a hundred handshakes at once time out on a busy machine.
 setup() {
-    node_setup
+    DDBLOCK=$DDBLOCK_RELEASE node_setup
 }
 
 @test "both packages with the same certificates, agents and proxies, and with a client for each request" {
