@@ -21,6 +21,7 @@ enum { PROGRAM_S = 3600, FRAMES_MAX = 64, STACK_MS_MAX = 10000 };
 
 /* The sanitizers' own function, which also prints files and lines. */
 __attribute__((weak)) void sanitizer_print_stack(void) __asm__("__sanitizer_print_stack_trace");
+__attribute__((weak)) void sanitizer_log_to(const char *) __asm__("__sanitizer_set_report_path");
 
 static timer_t timer;
 static time_t program_end_s;
@@ -69,6 +70,9 @@ void hang_report(const char *what)
     int fd;
 
     reporting = true;
+    if (sanitizer_log_to != NULL) {
+        sanitizer_log_to("stderr"); /* scripts/run_tests.sh would send the stacks to a file */
+    }
     (void)getrlimit(RLIMIT_NOFILE, &files); /* the test may have used up its descriptors */
     files.rlim_cur = files.rlim_max;
     (void)setrlimit(RLIMIT_NOFILE, &files);
