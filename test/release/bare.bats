@@ -60,7 +60,11 @@ installs() {
 takes_locks() {
     local bundle
     run ! inside "$@"
-    [[ $output == *"there are no CA certificates in /etc/ssl/certs/ca-certificates.crt"*SSL_CERT_FILE* ]]
+    if [ "$1" = /usr/bin/node ]; then # it has its own roots, which have not signed our certificate
+        [[ $output == *"trusted are those in the runtime's list"*NODE_EXTRA_CA_CERTS* ]]
+    else
+        [[ $output == *"there are no CA certificates in /etc/ssl/certs/ca-certificates.crt"*SSL_CERT_FILE* ]]
+    fi
     for bundle in "${BUNDLES[@]}" own.pem; do
         [ "$bundle" != own.pem ] || VARIABLES+=(SSL_CERT_FILE=/own.pem)
         install -D "$BATS_TEST_TMPDIR/good.crt" "$ROOT/$bundle"
