@@ -33,7 +33,7 @@ TEST_WITH(jobs_that_create_the_directory_together_use_one_file, temp_dir_set_up,
     assert_int_equal(access(path, F_OK), 0);
 }
 
-/* Whoever can write to it could cut a waiter's wait for the lease short. */
+/* Another user with write access could make a waiter take over too early. */
 TEST_WITH(a_file_that_others_can_write_is_not_used, temp_dir_set_up, temp_dir_tear_down)
 {
     static const mode_t modes[] = {0666, 0620, 0602, 0600};
