@@ -116,10 +116,10 @@ both_find() {
     [[ $output == *"$HOST"*'search list'*/etc/resolv.conf*wheel* ]]
 }
 
-# musl ignores this option, and waits for an answer that never comes.
+# musl ignores no-aaaa, and waits for an answer that never comes. The tool would outlast the default timeout of 5 s.
 @test "it names another download after a timeout too" {
     serve ' AAAA=silent' "$FOUND"
-    configure 'options no-aaaa'
+    configure 'options no-aaaa timeout:30'
     run ! create_table "$HOST"
     [[ $output == *'timed out'*'search list'*wheel* ]]
 }
