@@ -228,6 +228,15 @@ static void write_over(struct waiting *waiting, char *line)
     waiting->line_stands = true;
 }
 
+/* True if the acquisition continues beyond --wait to take over. If earlier runs have watched the
+ * holder for a whole lease, that needs no further wait, but it is still worth a line. */
+static bool takes_over_late(const struct waiting *waiting, ddblock_lock *lock)
+{
+    return scheduled_awaits_take_over(lock) ||
+           (waiting->limit[0] == '\0' && waiting_ms(waiting) >= waiting->timeout_ms &&
+            ddblock_lock_take_over_ms(lock) == 0);
+}
+
 /* Says that --wait has run out, but that the wait continues because the holder looks dead. If that
  * takes more than a minute, the job would seem to hang, so even --quiet does not hide the line. */
 static void announce_take_over(struct waiting *waiting, ddblock_lock *lock)
@@ -250,7 +259,7 @@ void waiting_show(struct waiting *waiting, ddblock_lock *lock)
 
     note_holder(waiting, lock);
     if (!waiting->on_terminal && waiting->timeout_ms != INT64_MAX &&
-        scheduled_awaits_take_over(lock)) {
+        takes_over_late(waiting, lock)) {
         announce_take_over(waiting, lock);
     }
     if (waiting->on_terminal) {
