@@ -170,8 +170,12 @@ const TROUBLES = {
     },
     async "probably dead"(table)
     {
+        /* With its clock ahead, the first run sees a dead holder, and has the whole lease to say so. */
         await table.crash("--lease 3s");
-        return table.saysSoon("run --no-wait job -- echo ran", /^ran$/m);
+        const output = await table.says("run --no-wait job -- echo ran", clockAt(new Date(Date.now() + 60000).toISOString()));
+
+        assert.match(output, /^ran$/m);
+        return output;
     },
     "no table": table => table.says("run --table missing-table job -- true"),
     "has the keys": table => table.says("run --partition-key other job -- true"),
