@@ -99,7 +99,7 @@ const CONDITIONS = {
     "a dead first name server, with a lease that is over by then": { lease: 4, faults: FIRST_DEAD },
     "a dead first name server, with a lease that is nearly over by then": { lease: 7, faults: FIRST_DEAD, later: {} },
     "a job that is stopped before its first heartbeat does not start": {
-        flags: "--verbose --wait 60s --lease 7s", faults: { ...FIRST_DEAD, replyMs: 500 },
+        flags: "--verbose --wait 60s --lease 7s", faults: { handshakeMs: 5000, replyMs: 500 },
         after: /acquired/, stopped: true, status: 143, says: /^(?!.*the command runs)/s
     },
     "a dead first name server, fail-closed": { flags: "--fail-closed --wait 60s", faults: FIRST_DEAD },
