@@ -38,10 +38,11 @@ struct sessions {
 /* This struct starts zeroed, in memory that ddblock and the keeper share. */
 struct daemons {
     atomic_bool listed;
-    /* These are births (process_entry_birth), 0 for none, or UINT64_MAX if unknown. */
-    _Atomic uint64_t passed_on;     /* the last before ddblock passed a signal on */
-    _Atomic uint64_t from_terminal; /* the last before the terminal's signal */
-    _Atomic uint64_t spared_after;  /* orphans that are younger than this are daemons */
+    /* Each of these marks a moment: a process with a greater birth (process_entry_birth) started
+     * after it. It is 0 if that moment has not come, and UINT64_MAX if its time is unknown. */
+    _Atomic uint64_t passed_on;     /* when ddblock passed a signal on */
+    _Atomic uint64_t from_terminal; /* when the terminal sent a signal */
+    _Atomic uint64_t spared_after;  /* orphans that started after this are daemons */
 
     struct sessions remembered; /* orphans in these sessions always belong to the tree */
     struct sessions seen;       /* the orphans that the keeper found at its last check */
@@ -57,7 +58,7 @@ bool sessions_have(const struct sessions *sessions, pid_t session);
 /* True if an orphan with this session and birth belongs to the tree. */
 bool orphan_is_in_tree(const struct daemons *daemons, pid_t session, uint64_t birth);
 
-/* Makes daemons of the orphans that are younger than this. Of several births, the latest counts. */
+/* Makes daemons of the orphans that started after this. Of several births, the latest counts. */
 void daemons_spare_after(struct daemons *daemons, uint64_t birth);
 
 /* Records the sessions of the orphans that the keeper has just found. Returns the milliseconds

@@ -18,8 +18,8 @@ struct job_schedule {
      * spaces. */
     char zone[JOB_ZONE_SIZE];
     char expression[JOB_EXPRESSION_SIZE];
-    /* The gap after the last run of this schedule, or 0 if that run has left the log. It is not
-     * stored: only scheduled_show sets it. */
+    /* The time from when the last scheduled run was due until the next one is due, or 0 if the log
+     * no longer has that run. This field is not stored: scheduled_show takes it from the log. */
     int64_t last_gap_ms;
 };
 
