@@ -12,11 +12,11 @@ extern "C" {
 /* ------------------------------------------------------------------ locks */
 
 /* Ends a lock whose holder is dead or must stop. A fail-open lock is released, and its tokens keep
- * rising; a fail-closed one is deleted. This succeeds only if the item is still the one in shown,
+ * rising; a fail-closed one is deleted. This succeeds only if the item is still the one in `shown`,
  * so a heartbeat in between prevents it. A live holder learns of the loss at its next heartbeat,
  * or, if fail-closed, at its release; until then two may believe that they hold the lock.
  *
- * Returns DDBLOCK_OK; DDBLOCK_INVALID if shown is not a held lock; DDBLOCK_IN_DOUBT; or what
+ * Returns DDBLOCK_OK; DDBLOCK_INVALID if `shown` is not a held lock; DDBLOCK_IN_DOUBT; or what
  * ddblock_show returns. Here DDBLOCK_NOT_ACQUIRED means that the item has changed since it was
  * shown: read it again. */
 DDBLOCK_API ddblock_status ddblock_break(ddblock_store *store, const ddblock_id *id,
@@ -81,8 +81,8 @@ static inline void ddblock_table_options_init(ddblock_table_options *options)
     options->timeout_ms = 300000;
 }
 
-/* Creates the lock table that options names, with on-demand billing, and waits until it is active.
- * The parameter table may be NULL, for the default settings.
+/* Creates the lock table that `options` names, with on-demand billing, and waits until it is
+ * active. The parameter `table` may be NULL, for the default settings.
  *
  * Returns DDBLOCK_OK; DDBLOCK_INVALID (also if the table exists and if_not_exists is off);
  * DDBLOCK_WRONG_SCHEMA if it exists with other keys; or what ddblock_show returns. Here

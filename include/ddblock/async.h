@@ -37,7 +37,8 @@ DDBLOCK_API ddblock_status ddblock_acquire_wait(ddblock_lock *lock, int64_t time
 
 /* Cancels an acquisition that is still waiting; otherwise it does nothing. Returns at once.
  * ddblock_acquire_wait returns once the outstanding request has been answered and anything that it
- * acquired has been released. */
+ * acquired has been released, which can take 15 s if the store does not answer. To give up sooner,
+ * use ddblock_release_within. */
 DDBLOCK_API void ddblock_acquire_cancel(ddblock_lock *lock);
 
 /* Returns what was given as ddblock_acquire_options.user. */
@@ -69,8 +70,8 @@ DDBLOCK_API ddblock_status ddblock_client_release_all(ddblock_client *client, in
 
 /* ------------------------------------------------------------------ several locks */
 
-/* Compares two ids. Returns less than 0, 0 or more than 0 if a comes before b, is the same lock, or
- * comes after it. This order never changes. A program that acquires several locks with
+/* Compares two ids. Returns less than 0, 0 or more than 0 if `a` comes before `b`, is the same
+ * lock, or comes after it. This order never changes. A program that acquires several locks with
  * ddblock_acquire_start must use this order, to avoid deadlock. */
 DDBLOCK_API int ddblock_id_compare(const ddblock_id *a, const ddblock_id *b);
 
@@ -80,9 +81,9 @@ DDBLOCK_API int ddblock_id_compare(const ddblock_id *a, const ddblock_id *b);
 typedef struct ddblock_group ddblock_group;
 
 /* Starts to acquire several locks, and returns at once. The ids and options are as for
- * ddblock_acquire_all, except that the options of a job are allowed if count is 1.
+ * ddblock_acquire_all, except that the options of a job are allowed if `count` is 1.
  *
- * Wait with ddblock_group_wait, and then call ddblock_group_close: with an array of count handles
+ * Wait with ddblock_group_wait, and then call ddblock_group_close: with an array of `count` handles
  * to take the locks, or with NULL to give up.
  *
  * Returns what ddblock_acquire_start does. */
@@ -109,25 +110,26 @@ DDBLOCK_API ddblock_status ddblock_group_wait(ddblock_group *group, int64_t time
 DDBLOCK_API int ddblock_group_fd(ddblock_group *group);
 
 /* Returns the lock that is waited for or, after a failure, the one that failed or was lost.
- * *ret_index receives its index in ids, unless ret_index is NULL. The
+ * *ret_index receives its index in `ids`, unless ret_index is NULL. The
  * handle belongs to the group: use it for ddblock_lock_fd, ddblock_lock_holder and the like. If its
  * acquisition has failed, the next ddblock_group_wait may free it. */
 DDBLOCK_API ddblock_lock *ddblock_group_current(const ddblock_group *group, size_t *ret_index);
 
 /* Frees a group at any time. NULL is allowed. If ret_locks is NULL, this cancels the acquisition,
  * releases what is held, and waits for the releases. Otherwise ret_locks[i] receives the handle of
- * ids[i], or NULL if that acquisition was never started, and the program must release each handle.
- * If the group did not get all its locks, a warning is logged for each lock that it took over from
- * a dead holder. */
+ * `ids[i]`, or NULL if that acquisition was never started, and the program must release each
+ * handle. If the group did not get all its locks, a warning is logged for each lock that it took
+ * over from a dead holder. */
 DDBLOCK_API void ddblock_group_close(ddblock_group *group, ddblock_lock **ret_locks);
 
 /* ------------------------------------------------------------------ events
  *
  * The program fetches events; the library never calls back. A client has the events of all its
- * locks. The events of one lock come in the order of their numbers. Of AT_RISK, LAPSED and RENEWED,
- * only the latest is kept. No other event is lost, however late it is fetched, but there are none
- * for a handle after ddblock_release. The results of blocking calls (ddblock_acquire,
- * ddblock_lock_adopt, ddblock_release) cause no events.
+ * locks. The events of one lock come in this order: ACQUIRED; any number of AT_RISK, LAPSED and
+ * RENEWED; LOST, if the lock is lost; and RELEASED. A failed acquisition has only NOT_ACQUIRED. Of
+ * AT_RISK, LAPSED and RENEWED, only the latest is kept, and LOST replaces LAPSED. No other event is
+ * lost, however late it is fetched, but there are none for a handle after ddblock_release. The
+ * results of blocking calls (ddblock_acquire, ddblock_lock_adopt, ddblock_release) cause no events.
  *
  * If one thread takes events and another starts acquisitions, an event may arrive before
  * ddblock_acquire_start has returned: use the handle in the event. Free handles on the thread that

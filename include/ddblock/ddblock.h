@@ -41,15 +41,15 @@
  *  1. Strings are UTF-8 and end with NUL. Before it returns, a function copies the options, ids,
  *     strings and data that it needs later. There are two exceptions. The functions that make a
  *     ddblock_key or a ddblock_id copy nothing, so the result only points to your text. And the
- *     pointers user, log_user and credentials_user are passed back to you as they are.
+ *     pointers `user`, log_user and credentials_user are passed back to you as they are.
  *  2. Results are returned through ret_ parameters, which stay unchanged on failure.
- *  3. The parameter error may be NULL. Otherwise it is filled in on failure.
+ *  3. The parameter `error` may be NULL. Otherwise it is filled in on failure.
  *  4. Each object may be used from any thread, and by several at once, unless its
  *     description says otherwise. The call that destroys it must be the last one.
  *  5. A lock keeps its client alive, and a client its store, so close them in any order.
  *  6. After fork(), the child cannot use its parent's objects: calls return DDBLOCK_FORKED,
- *     the child holds no lock, and closing an object only frees its memory. The library's
- *     descriptors stay open in the child until it ends or calls exec.
+ *     the child holds no lock, and closing an object does not affect the parent. The library's
+ *     descriptors and some of its memory stay in the child until it ends or calls exec.
  *  7. Durations are in milliseconds, and instants in milliseconds since the Unix
  *     epoch where their names end in unix_ms.
  *  8. Do not cancel a thread inside a call (pthread_cancel(3)), and do not jump out of a
@@ -61,7 +61,7 @@
  *      exception that leaves a log or credentials function ends the program
  *      (std::terminate).
  *  11. Initialise a struct of options with its _init function, which sets the defaults and the
- *      field size. A flag in such a struct is on if it is not 0. Flags are off by default, and
+ *      field `size`. A flag in such a struct is on if it is not 0. Flags are off by default, and
  *      pointers are NULL. */
 #ifndef DDBLOCK_DDBLOCK_H
 #define DDBLOCK_DDBLOCK_H

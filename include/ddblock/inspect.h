@@ -38,9 +38,9 @@ typedef struct ddblock_info {
      * …". It is NULL for other items. */
     const char *defect;
     /* The current holder's data, or the reason of a pause. It is NULL if data_size and reason_size
-     * are 0. Copy the bytes to keep them. They belong to the calling thread, which reuses the
-     * memory after it has received seven more ddblock_info structs with data, from any function,
-     * and frees the memory when it ends. */
+     * are 0. Copy the bytes at once if you need them later: they are in a buffer of the calling
+     * thread, which later calls reuse. They survive the next seven calls that return data, but not
+     * the end of the thread. */
     const void *data;
     /* This is 0 if the holder has no data. A pause never has any; see reason_size. */
     size_t data_size;
@@ -60,7 +60,7 @@ typedef struct ddblock_info {
     /* How many fair acquisitions wait, including dead ones that are still in the queue. If the
      * number is DDBLOCK_QUEUE_LENGTH or more, there may be further waiters. */
     uint16_t waiters;
-    /* If this is not 0, the lock is paused, and data points to a reason of this many bytes. */
+    /* If this is not 0, the lock is paused, and `data` points to a reason of this many bytes. */
     uint16_t reason_size;
 } ddblock_info;
 
@@ -71,9 +71,9 @@ typedef struct ddblock_info {
 DDBLOCK_API ddblock_status ddblock_show(ddblock_store *store, const ddblock_id *id,
                                         ddblock_info *ret_info, ddblock_error *error);
 
-/* Tells a dead holder from a live one without comparing clocks. before and after are the results of
- * reading the lock twice; elapsed_ms is the time from the end of the first call to the start of the
- * second, on a clock that counts suspend. The second read must be strongly consistent.
+/* Tells a dead holder from a live one without comparing clocks. `before` and `after` are the
+ * results of reading the lock twice; elapsed_ms is the time from the end of the first call to the
+ * start of the second, on a clock that counts suspend. The second read must be strongly consistent.
  *
  * Returns 1 if a held fail-open lock did not change for its whole lease: its holder is dead or
  * sends no heartbeats, and a waiter may take the lock. Returns 0 if the lock was renewed, released
@@ -88,7 +88,7 @@ DDBLOCK_API int ddblock_info_is_stale(const ddblock_info *before, const ddblock_
 /* Returns the id of a slot, 1 … DDBLOCK_LIMIT_MAX, for ddblock_show, ddblock_break and
  * ddblock_lock_adopt. Slot 1 has the lock's own id. The other slots differ in the last key, which
  * is the sort key if there is one, and otherwise the partition key. That key of *ret_id points to
- * ret_name, which ends with NUL. Its other key, if any, points to the same memory as in id.
+ * ret_name, which ends with NUL. Its other key, if any, points to the same memory as in `id`.
  *
  * Returns DDBLOCK_OK; DDBLOCK_INVALID if there is no such slot, or the last key is too long or not
  * a string. */
@@ -109,8 +109,8 @@ typedef struct ddblock_list_options {
     /* Lists only the locks with this partition key, without reading the rest of the table. By
      * default all locks are listed. */
     const ddblock_key *partition;
-    /* Lists only the locks whose partition key begins with this string or binary key. If partition
-     * is given, the prefix applies to the sort key. */
+    /* Lists only the locks whose partition key begins with this string or binary key. If
+     * `partition` is given, the prefix applies to the sort key. */
     const ddblock_key *prefix;
     /* How many locks a request reads, 1 … 1000. The default is 250. About as many are kept in
      * memory, at 0.5 to 4 KiB each. */
@@ -134,10 +134,10 @@ typedef struct ddblock_list_entry {
      * into the list, so copy their bytes to keep them beyond the next ddblock_list_next. */
     ddblock_id id;
     ddblock_info info;  /* The lock as the store has it. */
-    const char *defect; /* This is the same as info.defect. */
+    const char *defect; /* This is the same as `info.defect`. */
 } ddblock_list_entry;
 
-/* Starts a list; options may be NULL. It sends no request yet. Listing needs the permission
+/* Starts a list; `options` may be NULL. It sends no request yet. Listing needs the permission
  * dynamodb:Query with a partition, otherwise dynamodb:Scan.
  *
  * Returns DDBLOCK_OK; DDBLOCK_INVALID with a sentence that names the option and its bounds;

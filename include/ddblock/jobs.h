@@ -1,8 +1,8 @@
 /* jobs.h - scheduled work: marking it as done, and reading the outcomes of its runs. See
  * docs/jobs.md. Programs include ddblock.h, which has the general rules.
  *
- * An acquisition with once_per_ms, once_slot, every_ms or again is a run of a job. The lock's item
- * records when and where it started and how it ended, without additional requests. A run has
+ * An acquisition with once_per_ms, once_slot, every_ms or `again` is a run of a job. The lock's
+ * item records when and where it started and how it ended, without additional requests. A run has
  * succeeded if it ends with ddblock_release_done, and has failed after any other release.
  *
  * Outcomes are information only: no lock depends on them. Times come from the wall clocks of the
@@ -82,7 +82,7 @@ typedef struct ddblock_job {
      *  - The field is 0 if the job has no period and no run was skipped.
      *  - For a job that uses the tool's --schedule, see ddblock-jobs(1). */
     int64_t overdue_unix_ms;
-    /* The number of entries in runs. 0 normally means that the lock does not belong to a job. If
+    /* The number of entries in `runs`. 0 normally means that the lock does not belong to a job. If
      * run_count is 0 but overdue_unix_ms is not, the item is damaged: the job cannot run, or its
      * runs cannot be read. */
     size_t run_count;
@@ -120,7 +120,7 @@ DDBLOCK_API const ddblock_job *ddblock_list_job(const ddblock_list *list);
 /* Forgets a job: its outcomes, and which periods and run numbers are done. Tokens and the holder
  * stay as they are. This succeeds only if nobody has acquired the lock since it was shown.
  *
- * Returns DDBLOCK_OK; DDBLOCK_INVALID if shown is not a fail-open lock; DDBLOCK_IN_DOUBT; or what
+ * Returns DDBLOCK_OK; DDBLOCK_INVALID if `shown` is not a fail-open lock; DDBLOCK_IN_DOUBT; or what
  * ddblock_show returns. Here DDBLOCK_NOT_ACQUIRED means that somebody has acquired the lock since
  * it was shown: read it again. DDBLOCK_DENIED may also mean a partial reset: the periods and run
  * numbers are forgotten, but an IAM policy denies access to the attributes that hold the

@@ -88,7 +88,8 @@ static inline ddblock_id ddblock_id_string(const char *name)
 
 /* ------------------------------------------------------------------ clients */
 
-/* A store, together with the options that its locks share. */
+/* A store, together with the options that its locks share. See ddblock_client_open and
+ * ddblock_client_close. */
 typedef struct ddblock_client ddblock_client;
 
 /* What happens to a lock whose holder dies. All clients of a lock must use the same kind. */
@@ -173,7 +174,7 @@ static inline void ddblock_client_options_init(ddblock_client_options *options)
     options->drift_ppm = 500;
 }
 
-/* Opens a client of a store. options may be NULL, for the defaults.
+/* Opens a client of a store. `options` may be NULL, for the defaults.
  *
  * Returns DDBLOCK_OK; DDBLOCK_INVALID with a sentence that names the option and its
  * bounds; DDBLOCK_FORKED, DDBLOCK_NO_MEMORY. */
@@ -187,13 +188,14 @@ DDBLOCK_API void ddblock_client_close(ddblock_client *client);
 
 /* ------------------------------------------------------------------ acquiring */
 
-/* One acquisition of one lock, from its start to its release. */
+/* One acquisition of one lock, from its start to its release. ddblock_acquire or
+ * ddblock_acquire_start creates this handle, and ddblock_release frees it. */
 typedef struct ddblock_lock ddblock_lock;
 
 /* The maximum size of a lock's data. */
 #define DDBLOCK_DATA_SIZE 512
 
-/* The highest value of the option limit. A waiter reads every slot in each poll period, one after
+/* The highest value of the option `limit`. A waiter reads every slot in each poll period, one after
  * another, and fifty reads of 5 ms would take all of the default poll period. */
 #define DDBLOCK_LIMIT_MAX 50
 
@@ -210,9 +212,10 @@ typedef struct ddblock_lock ddblock_lock;
 typedef struct ddblock_acquire_options {
     size_t size; /* The size of this struct. Its _init function sets it. */
     /* How long to wait for the lock, from 0 to DDBLOCK_FOREVER. The default, DDBLOCK_AUTO (-1),
-     * uses the client's retry_count instead. With all other defaults, that is 20 s for a fail-open
-     * lock, and 1 s for a fail-closed one. If the store never answers, the acquisition fails after
-     * a few tries; see keep_trying.
+     * uses the client's retry_count instead. With all other defaults, that is two of the holder's
+     * leases for a fail-open lock, and 1 s for a fail-closed one. A pause is waited out. If the
+     * store has never answered, the acquisition fails after a few tries, even with DDBLOCK_FOREVER,
+     * unless keep_trying is set.
      *
      * This is not a hard deadline. If the store stops answering, the call can return up to 20 s
      * late: retries and outstanding replies can take 5 s each, and releasing a lock that may have
@@ -233,7 +236,7 @@ typedef struct ddblock_acquire_options {
     /* Up to DDBLOCK_DATA_SIZE bytes that others can read while this fail-open lock is held, such as
      * the holder's address; see ddblock_info. They are copied. By default there are none. */
     const void *data;
-    /* The number of bytes in data. The default is 0. */
+    /* The number of bytes in `data`. The default is 0. */
     size_t data_size;
     /* The work under this fail-open lock is needed only once in this period. Starts that are less
      * than three quarters of a period apart belong to the same run. Once a holder has called
@@ -242,7 +245,7 @@ typedef struct ddblock_acquire_options {
     int64_t once_per_ms;
     /* An alternative to once_per_ms: the number of this run, 1 … 2^53-1. Once this run is done, all
      * runs with lower numbers count as done too. The default, 0, means that the run has no number.
-     * Despite its name, this field has nothing to do with the slots of the option limit. */
+     * Despite its name, this field has nothing to do with the slots of the option `limit`. */
     int64_t once_slot;
     /* When the run was due. The default, 0, means now. */
     int64_t once_at_unix_ms;
@@ -255,7 +258,7 @@ typedef struct ddblock_acquire_options {
      * library can then wait out all their leases at the same time, instead of one after another.
      * This option has no effect with a limit above 1. The ids are copied. */
     const ddblock_id *next;
-    /* The number of ids in next. The default is 0. */
+    /* The number of ids in `next`. The default is 0. */
     size_t next_count;
     /* Makes this acquisition a run of a job that should succeed once in this period, and is
      * otherwise overdue; see ddblock_job. Unlike once_per_ms, this option never skips a run. The
@@ -265,7 +268,7 @@ typedef struct ddblock_acquire_options {
      * DDBLOCK_DONE, and does not mark a period or run number as done. */
     int64_t again;
     /* With this flag, waiters get the lock in the order of their arrival. It needs a fail-open
-     * lock, and a limit of 1 or exclusive. If wait_ms is DDBLOCK_AUTO, the wait lasts for
+     * lock, and a limit of 1 or `exclusive`. If wait_ms is DDBLOCK_AUTO, the wait lasts for
      * retry_count + 1 leases, and take_over_wait_ms is at least 10.5 s. See docs/sharing.md. */
     int64_t fair;
     /* With this flag, the acquisition is a writer: it gets all slots of the limit in one handle,
@@ -297,28 +300,57 @@ static inline void ddblock_acquire_options_init(ddblock_acquire_options *options
     options->limit = 1;
 }
 
-/* Acquires a lock, and waits for it as the options say. options may be NULL, for the defaults, with
- * which it gives up after 20 s; see wait_ms. The caller must pass the handle to ddblock_release.
+/* Acquires a lock, and waits for it as the options say. The caller must pass the handle to
+ * ddblock_release. This example waits for up to a minute:
+ *
+ *     ddblock_id id = ddblock_id_string("backup");
+ *     ddblock_acquire_options options;
+ *     ddblock_lock *lock = NULL;
+ *     ddblock_error error;
+ *     ddblock_acquire_options_init(&options);
+ *     options.wait_ms = 60000;
+ *     ddblock_status status =
+ *         ddblock_acquire(client, &id, &options, &lock, &error);
+ *     if (status == DDBLOCK_OK) {
+ *         work(lock);
+ *         status = ddblock_release(lock, &error);
+ *     }
+ *     if (status != DDBLOCK_OK) {
+ *         fprintf(stderr, "%s\n", error.message);
+ *     }
+ *
+ * `options` may be NULL, for the defaults. The call then gives up after two of the holder's leases,
+ * or after 1 s for a fail-closed lock; see wait_ms.
  *
  * Locks are not reentrant: a second acquisition waits for the first to be released, even in the
  * same thread. A signal that the program catches does not end the wait. For a wait that can be
  * interrupted, use ddblock_acquire_start.
  *
- * Returns DDBLOCK_OK; DDBLOCK_NOT_ACQUIRED if somebody else holds the lock, has paused it or is
- * ahead in its queue (the message says who); DDBLOCK_DONE (only with once_per_ms or once_slot);
- * DDBLOCK_CROWDED (about 4,000 processes are already waiting in the lock file, and the poll period
- * is under a second); DDBLOCK_INVALID, DDBLOCK_UNAVAILABLE, DDBLOCK_THROTTLED, DDBLOCK_DENIED,
- * DDBLOCK_NO_CREDENTIALS, DDBLOCK_NO_TABLE, DDBLOCK_WRONG_SCHEMA, DDBLOCK_WRONG_KIND,
- * DDBLOCK_BAD_ITEM, DDBLOCK_FORKED, DDBLOCK_NO_MEMORY, DDBLOCK_INTERNAL; DDBLOCK_LOST if a writer
- * lost one slot while it waited for the others. After any error, nothing is held and there is no
- * handle. */
+ * Returns one of these:
+ *  - DDBLOCK_OK if the lock was acquired.
+ *  - DDBLOCK_NOT_ACQUIRED if somebody else holds the lock, has paused it or is ahead in its queue.
+ *    The message says who.
+ *  - DDBLOCK_DONE if the run of once_per_ms or once_slot is already done.
+ *  - DDBLOCK_UNAVAILABLE or DDBLOCK_THROTTLED if the store is unreachable or overloaded.
+ *  - DDBLOCK_NO_CREDENTIALS or DDBLOCK_DENIED if credentials are missing or refused.
+ *  - DDBLOCK_NO_TABLE or DDBLOCK_WRONG_SCHEMA if the table is missing or has other keys.
+ *  - DDBLOCK_WRONG_KIND or DDBLOCK_BAD_ITEM if the item is a lock of the other kind, or no lock.
+ *  - DDBLOCK_LOST if a writer lost one slot while it waited for the others.
+ *  - DDBLOCK_CROWDED if about 4,000 processes are already waiting in the lock file, and the poll
+ *    period is under a second.
+ *  - DDBLOCK_INVALID, DDBLOCK_FORKED, DDBLOCK_NO_MEMORY or DDBLOCK_INTERNAL.
+ *
+ * After an error there is no handle, and the caller does not have the lock. But in an outage, a
+ * request without a reply may have left it held. A fail-open lock then expires. For a fail-closed
+ * lock, the store keeps trying to delete it for at least five minutes. If the store is closed or
+ * the program ends before that succeeds, the lock stays held until ddblock_break. */
 DDBLOCK_API ddblock_status ddblock_acquire(ddblock_client *client, const ddblock_id *id,
                                            const ddblock_acquire_options *options,
                                            ddblock_lock **ret_lock, ddblock_error *error);
 
 /* Acquires 1 … 50 different locks: all of them, or none. The options apply to each lock, but
- * wait_ms to all together. The options of a job (once_per_ms, once_slot, every_ms, again) are
- * refused. ret_locks[i] is the lock of ids[i]. Release each of them; to let go of all at the same
+ * wait_ms to all together. The options of a job (once_per_ms, once_slot, every_ms, `again`) are
+ * refused. ret_locks[i] is the lock of `ids[i]`. Release each of them; to let go of all at the same
  * time, call ddblock_release_start for each first.
  *
  * Locks are acquired one after another in the order of ddblock_id_compare, so callers cannot
@@ -328,7 +360,8 @@ DDBLOCK_API ddblock_status ddblock_acquire(ddblock_client *client, const ddblock
  *
  * Returns what ddblock_acquire does, with the lock's name in the message; DDBLOCK_INVALID if two
  * ids name the same lock; DDBLOCK_LOST if a lock was lost before the last one was acquired, in
- * which case you may try again. After any error nothing is held. */
+ * which case you may try again. After an error there are no handles, and the locks are released;
+ * ddblock_acquire says what an outage can leave behind. */
 DDBLOCK_API ddblock_status ddblock_acquire_all(ddblock_client *client, const ddblock_id *ids,
                                                size_t count, const ddblock_acquire_options *options,
                                                ddblock_lock **ret_locks, ddblock_error *error);
@@ -349,17 +382,17 @@ typedef enum ddblock_state {
     DDBLOCK_STATE_LAPSED = 6,
 } ddblock_state;
 
-/* Returns the state of a lock. If it is AT_RISK, LAPSED or LOST, error (if not NULL) receives the
+/* Returns the state of a lock. If it is AT_RISK, LAPSED or LOST, `error` (if not NULL) receives the
  * cause: who has the lock, or why heartbeats do not get through. If it is WAITING only because
- * keep_trying is set, error receives the reason why the store has not answered. */
+ * keep_trying is set, `error` receives the reason why the store has not answered. */
 DDBLOCK_API ddblock_state ddblock_lock_state(ddblock_lock *lock, ddblock_error *error);
 
 /* Returns the fencing token, 1 … 2^53-1. The result is 0 until the lock is acquired, and always for
  * a fail-closed lock. Once set, the token never changes, even after a loss. Takes no mutex. */
 DDBLOCK_API uint64_t ddblock_lock_fencing_token(const ddblock_lock *lock);
 
-/* Returns which slot of the lock was acquired, 1 … limit; 0 before the acquisition. No two holders
- * have the same slot, so it can serve as the number of a worker.
+/* Returns which slot of the lock was acquired, 1 … `limit`; 0 before the acquisition. No two
+ * holders have the same slot, so it can serve as the number of a worker.
  *
  * A lock with a limit of N consists of N locks, its slots. Slot 1 is the lock itself, and slot 2
  * has the same id with "/2" at its end (at the end of the sort key, if the table has one), as
@@ -382,15 +415,16 @@ DDBLOCK_API uint64_t ddblock_lock_slot_token(ddblock_lock *lock, uint32_t slot);
  * no mutex: call it before each step of the guarded work.
  *
  * This function does not ask the store. After ddblock_break, it still reports time left until the
- * next heartbeat, although the lock may already have another holder. */
+ * next heartbeat, although the lock may already have another holder. A fail-closed lock has no
+ * heartbeats, so only its release reports that it was broken. */
 DDBLOCK_API int64_t ddblock_lock_remaining_ms(const ddblock_lock *lock);
 
-/* Makes sure that the lock is held for at least another ms milliseconds, and sends a heartbeat if
+/* Makes sure that the lock is held for at least another `ms` milliseconds, and sends a heartbeat if
  * less is left. Call it before a step of that length, or, with heartbeat_period_ms 0, to send
  * heartbeats yourself. A fail-closed lock always has enough time left. If enough is left, this
  * function does not ask the store, and so does not notice that somebody has broken the lock.
  *
- * Returns DDBLOCK_OK; DDBLOCK_LOST if the lock is not held; DDBLOCK_INVALID if ms is more than a
+ * Returns DDBLOCK_OK; DDBLOCK_LOST if the lock is not held; DDBLOCK_INVALID if `ms` is more than a
  * lease can give; DDBLOCK_UNAVAILABLE, DDBLOCK_THROTTLED, … if the heartbeat failed: the lock is
  * still held for ddblock_lock_remaining_ms, and heartbeats continue; DDBLOCK_FORKED. Here
  * DDBLOCK_NOT_ACQUIRED means that max_hold_ms or the watchdog forbids the heartbeat, not that
@@ -398,7 +432,7 @@ DDBLOCK_API int64_t ddblock_lock_remaining_ms(const ddblock_lock *lock);
 DDBLOCK_API ddblock_status ddblock_lock_ensure(ddblock_lock *lock, int64_t ms,
                                                ddblock_error *error);
 
-/* Changes the data of a lock that is held or waited for; a size of 0 removes the data. Returns at
+/* Changes the data of a lock that is held or waited for; a `size` of 0 removes the data. Returns at
  * once. The next heartbeat writes the new data, and is sent now if the lock is held; until it
  * arrives, others see the old data. The data is visible only while this acquisition holds the lock.
  *
@@ -441,6 +475,10 @@ DDBLOCK_API void ddblock_fence_free(ddblock_fence *fence);
 
 /* Releases a lock, or cancels its acquisition, waits for the outcome, and frees the handle,
  * whatever is returned. NULL is allowed.
+ *
+ * If the store does not answer, the call blocks for the rest of the lease, up to 30 s, and for 30 s
+ * with a fail-closed lock. Cancelling an acquisition can then take 15 s. To wait less, use
+ * ddblock_release_within.
  *
  * Returns DDBLOCK_OK if the lock was released or never held; DDBLOCK_LOST if it was lost before the
  * release (the message says why, and to whom); DDBLOCK_IN_DOUBT if there was no reply;

@@ -27,9 +27,9 @@ typedef struct ddblock_histogram {
     uint64_t sum_us; /* the sum of all durations */
 } ddblock_histogram;
 
-/* The counters and histograms of a store. They only grow, except locks_held, locks_waiting and the
- * margins of heartbeats. The fields whose names begin with "requests_failed_", and
- * requests_throttled, break requests_failed down by cause. */
+/* The counters and histograms of a store. They only grow, except locks_held, locks_waiting,
+ * locks_sweeping and the margins of heartbeats. The fields whose names begin with
+ * "requests_failed_", and requests_throttled, break requests_failed down by cause. */
 typedef struct ddblock_metrics {
     /* Acquisitions that were started. When one ends, it is also counted in one of the next six
      * fields or in acquisitions_done. */
@@ -108,7 +108,7 @@ DDBLOCK_API ddblock_status ddblock_store_metrics(ddblock_store *store,
 
 /* Writes metrics in Prometheus' text format (text/plain; version=0.0.4), with durations in seconds
  * and names that begin with ddblock_. The text ends with NUL, and is cut off if the buffer is too
- * small. buffer may be NULL if size is 0.
+ * small. `buffer` may be NULL if `size` is 0.
  *
  * Returns the size that the whole text needs, including the NUL. */
 DDBLOCK_API size_t ddblock_metrics_prometheus(const ddblock_metrics *metrics, char *buffer,

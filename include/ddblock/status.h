@@ -93,8 +93,8 @@ typedef struct ddblock_word {
     /* The name in C: a field of an options struct, such as "partition_key", or one of the functions
      * "ddblock_lock_touch", "ddblock_raise_token" and "ddblock_table_create". */
     const char *name;
-    /* The name to show instead, such as "partitionKey". If name is "take_over_wait_ms", this may be
-     * an empty string, and messages then omit their advice to use that option. */
+    /* The name to show instead, such as "partitionKey". If `name` is "take_over_wait_ms", this may
+     * be an empty string, and messages then omit their advice to use that option. */
     const char *shown;
 } ddblock_word;
 

@@ -14,7 +14,8 @@ extern "C" {
 #endif
 
 /* Where the locks are: a DynamoDB table, or a file on this machine. A store owns a thread
- * that sends the heartbeats, whatever the program is doing. */
+ * that sends the heartbeats, whatever the program is doing. See ddblock_store_open_dynamodb,
+ * ddblock_store_open_file and ddblock_store_close. */
 typedef struct ddblock_store ddblock_store;
 
 /* AWS credentials that the program provides. */
@@ -35,7 +36,7 @@ typedef struct ddblock_credentials {
  * The strings in ret_credentials still belong to the program and must stay unchanged until the next
  * call or until the store is closed. The library copies them, and wipes its copies. On failure the
  * function returns DDBLOCK_NO_CREDENTIALS, or DDBLOCK_UNAVAILABLE if a later call may succeed, and
- * writes a sentence without secrets into error->message. It must not open or close a store. */
+ * writes a sentence without secrets into `error->message`. It must not open or close a store. */
 typedef ddblock_status (*ddblock_credentials_function)(void *user,
                                                        ddblock_credentials *ret_credentials,
                                                        ddblock_error *error);

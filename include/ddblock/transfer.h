@@ -16,8 +16,8 @@ extern "C" {
 
 /* Transfers a held lock without releasing it: writes a text for ddblock_lock_adopt, and frees the
  * handle. Any process on this machine can adopt the lock, including this one. Nobody sends
- * heartbeats in between, so a fail-open lock is lost if its lease ends first. size must be at least
- * DDBLOCK_EXPORT_SIZE.
+ * heartbeats in between, so a fail-open lock is lost if its lease ends first. `size` must be at
+ * least DDBLOCK_EXPORT_SIZE.
  *
  * Anyone who reads the text can release the lock. Keep it from others, and wipe it after use
  * (explicit_bzero). It may be adopted once.
@@ -64,7 +64,7 @@ DDBLOCK_API ddblock_status ddblock_lock_adopt(ddblock_client *client, const ddbl
 #define DDBLOCK_SIGHTING_SIZE 320
 
 /* Writes what this store remembers of a lock, as a line of text: the holder that its last failed
- * acquisition has seen, and how long the store itself has held the lock. size must be at least
+ * acquisition has seen, and how long the store itself has held the lock. `size` must be at least
  * DDBLOCK_SIGHTING_SIZE. Keep the text from others: it names the version of the item, and anyone
  * who can write to the table could release the lock with it.
  *

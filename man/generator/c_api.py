@@ -13,14 +13,16 @@ import c_headers
 from c_headers import Entry
 
 COMPILE = "cc program.c $(pkg-config --cflags --libs ddblock)"
-# What a comment can refer to: a document, a manual page, a header, or a name with an underscore.
-# Quoted text is matched too, so that nothing within it is taken for a name.
+# What a comment can refer to: a document, a manual page, a header, a name with an underscore, or any
+# other name in backticks. Quoted text is matched too, so that nothing in it is taken for a name.
 REFERENCE = re.compile(
-    r'("[^"]*"|docs/[\w-]+\.md|[\w-]+\([1-8]\)|<[\w/]+\.h>|\w+\.h\b'
+    r'("[^"]*"|`[^`]+`|docs/[\w-]+\.md|[\w-]+\([1-8]\)|<[\w/]+\.h>|\w+\.h\b'
     r"|\*?\w*_\w*(?:\.\w+|\[\w\])?)"
 )
 # Nearly every function uses these, which does not make it related to them.
 COMMON = ("ddblock_status", "ddblock_error")
+# A longer list of the entries that mention a name helps no more than the index does.
+BACK_LINKS_MAX = 5
 VERSIONS_NOTICE = """\
 # The version that brought each public name of the C headers. scripts/reference adds new names with
 # the version in ddblock.h, and keeps the lines of earlier versions.
@@ -58,7 +60,8 @@ def capital(text: str) -> str:
 def summary(entry: Entry) -> str:
     """Returns the first sentence, without its full stop or what follows a colon or semicolon."""
     text = " ".join(entry.comment.split())
-    return re.split(r"\.(?: |$)|(?<=.{20})[:;] ", text)[0]
+    outside_brackets = r"(?![^(]*\))"
+    return re.split(rf"(?:\.(?: |$)|(?<=.{{20}})[:;] ){outside_brackets}", text)[0]
 
 
 def description_and_result(entry: Entry) -> tuple[str, str]:
@@ -112,6 +115,7 @@ class Api:
 
     def find(self, word: str, context: Entry | None) -> Entry | None:
         """Returns what a word in a comment means: a name, a field nearby, or an option."""
+        word = word.strip("`")
         if word in self.named:
             return self.named[word]
         if context and re.search(rf"\b{re.escape(word)}\b", self.parent[context].declaration):
@@ -120,16 +124,26 @@ class Api:
         return options[0] if len(options) == 1 else None
 
     def mentioned_by(self, entry: Entry) -> set[Entry]:
-        text = " ".join([entry.declaration, *(each.comment for each in [entry, *entry.members])])
+        text = " ".join(each.comment for each in [entry, *entry.members])
         found = (self.find(word, entry) for word in REFERENCE.findall(text))
         return {self.parent[each] for each in found if each}
 
     def related(self, entry: Entry) -> list[Entry]:
-        """Returns the entries that this one mentions, and those that mention it."""
-        found = set(self.mentions[entry])
-        if entry.name not in COMMON:
-            found |= {other for other, mentioned in self.mentions.items() if entry in mentioned}
-        return sorted(found - {entry}, key=lambda each: each.name.lower())
+        """Returns the entries that this one's comments mention, and a few that mention or use it.
+
+        Of the types in its own declaration, only structs of options count.
+        """
+        declared = (self.named.get(word) for word in REFERENCE.findall(entry.declaration))
+        found = self.mentions[entry] | {each for each in declared if each and is_options(each)}
+        users = {
+            other
+            for other, mentioned in self.mentions.items()
+            if entry in mentioned or re.search(rf"\b{entry.name}\b", other.declaration)
+        }
+        if len(users - {entry}) <= BACK_LINKS_MAX:
+            found |= users
+        found -= {entry, *(self.named[name] for name in COMMON)}
+        return sorted(found, key=lambda each: each.name.lower())
 
     def comment_with_version(self, member: Entry) -> str:
         """Adds the version to the comment of a member that is newer than its struct or enum."""

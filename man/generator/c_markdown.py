@@ -47,6 +47,7 @@ class Page:
             return escape(word)
         if any(word == header.name for header in self.api.headers):
             return f"[{word}]({file_of(word)})"
+        word = word.strip("`")
         target = self.api.find(word, context)
         return self.link(word, target) if target and target is not context else f"`{word}`"
 
@@ -84,7 +85,9 @@ class Page:
         yield "\n\n".join(self.comment(result, entry)).replace("Returns", "**Returns**", 1)
         if not is_options(entry):
             yield "\n".join(self.members(entry))
-        related = ", ".join(self.link(each.name, each) for each in self.api.related(entry))
+        # The text above already links to what it mentions.
+        others = (each for each in self.api.related(entry) if each not in self.api.mentions[entry])
+        related = ", ".join(self.link(each.name, each) for each in others)
         yield wrap(f"*Since {self.api.since[entry.name]}.*" + (related and f" See also {related}."))
         if is_options(entry):
             for option in entry.members:

@@ -25,7 +25,8 @@ def sentences(text: str) -> str:
     """Begins each sentence on a new line, as roff expects, and forbids hyphens within names."""
     lines = text.replace(". ", ".\n").splitlines()
     text = escape("\n".join(textwrap.fill(line, 76, break_on_hyphens=False) for line in lines))
-    return re.sub(r"\S*[_/]\S*", r"\\%\g<0>", text)
+    text = re.sub(r"\S*[_/`]\S*", r"\\%\g<0>", text)
+    return re.sub(r"`([^`]+)`", r"\\fI\1\\fP", text)
 
 
 def code(text: str) -> str:
@@ -68,7 +69,7 @@ def beginning(name: str, subject: str, synopsis: str) -> Iterator[str]:
 
 def entry_page(api: Api, entry: Entry, notes: str) -> Iterator[str]:
     description, result = description_and_result(entry)
-    yield from beginning(entry.name, summary(entry), entry.declaration)
+    yield from beginning(entry.name, summary(entry).replace("`", ""), entry.declaration)
     yield from comment(description)
     macro = "Dv" if entry.kind == "enum" else "Va"
     yield from terms(
