@@ -181,6 +181,8 @@ void lock_forget(struct lock *lock);
 void end_all(struct addon *addon);
 void end_client(struct client *client);
 void end_unused(struct addon *addon);
+/* Closes a store on a thread of its own while the context goes on. */
+void end_store_early(struct store *store);
 
 /* Initialises a condition variable whose timed waits use CLOCK_MONOTONIC. pthread_cond_clockwait
  * would need glibc 2.30. */

@@ -214,6 +214,27 @@ static void close_store(void *handle)
     ddblock_store_close(handle);
 }
 
+/* Moves a store's handle into a step that closes it, and returns that step. */
+static struct step *closing_step(struct store *store, struct step *next)
+{
+    store->leaving = (struct step){.run = close_store, .subject = store->handle, .next = next};
+    store->handle = NULL;
+    store->pins++; /* The step holds a reference. */
+    return &store->leaving;
+}
+
+/* Drops the references of the closing steps that are done by the given time. */
+static void wait_for_stores(struct addon *addon, uint64_t end)
+{
+    for (struct store *store = addon->stores, *next; store != NULL; store = next) {
+        next = store->next;
+        if (store->leaving.run != NULL && wait_for_step(&store->leaving, end)) {
+            store->leaving.run = NULL;
+            store_unpin(store);
+        }
+    }
+}
+
 /* Closes the stores; the library keeps each alive until its last client is closed. A store that an
  * inspection still uses is left to end_unused. */
 static void end_stores(struct addon *addon, uint64_t end)
@@ -222,21 +243,17 @@ static void end_stores(struct addon *addon, uint64_t end)
 
     for (struct store *store = addon->stores; store != NULL; store = store->next) {
         if (store->handle != NULL && store->inspections == 0) {
-            store->leaving =
-                (struct step){.run = close_store, .subject = store->handle, .next = steps};
-            steps = &store->leaving;
-            store->handle = NULL;
-            store->pins++; /* The step holds a reference. */
+            steps = closing_step(store, steps);
         }
     }
     start_steps(steps);
-    for (struct store *store = addon->stores, *next; store != NULL; store = next) {
-        next = store->next;
-        if (store->leaving.run != NULL && wait_for_step(&store->leaving, end)) {
-            store->leaving.run = NULL;
-            store_unpin(store);
-        }
-    }
+    wait_for_stores(addon, end);
+}
+
+void end_store_early(struct store *store)
+{
+    start_steps(closing_step(store, NULL));
+    wait_for_stores(store->addon, 0); /* This only collects the steps of earlier calls. */
 }
 
 void end_unused(struct addon *addon)

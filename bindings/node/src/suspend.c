@@ -129,9 +129,9 @@ napi_value suspend_is_sweeping(napi_env env, napi_callback_info info)
     return result;
 }
 
-/* suspendStore(store): closes a store that has no client, inspection or sweep. Such a store has no
- * request to wait for. The thread pool would free the descriptors too late for a burst of new
- * stores. */
+/* suspendStore(store): closes a store that has no client or inspection. Unless it sweeps, it has no
+ * request to wait for, and is closed at once: another thread would free the descriptors too late
+ * for a burst of new stores. A sweep that gets no reply would block the event loop for seconds. */
 napi_value suspend_store(napi_env env, napi_callback_info info)
 {
     napi_value argument = NULL;
@@ -140,11 +140,16 @@ napi_value suspend_store(napi_env env, napi_callback_info info)
 
     if (store != NULL && suspend_total_metrics(store, &metrics)) {
         store->earlier = metrics;
+        store->earlier.locks_sweeping = 0;
         store->has_earlier = true;
         credentials_refuse(store);
-        ddblock_store_close(store->handle);
-        store->handle = NULL;
-        credentials_wipe(&store->credentials);
+        if (metrics.locks_sweeping > 0) {
+            end_store_early(store);
+        } else {
+            ddblock_store_close(store->handle);
+            store->handle = NULL;
+            credentials_wipe(&store->credentials);
+        }
     }
     return NULL;
 }
