@@ -83,6 +83,16 @@ function lossOf(cause)
         : Object.assign(errorOf("LOST", (cause.originalError ?? cause).message), { cause, holder: cause.holder });
 }
 
+/* Gives an error the id of its lock. An id with a BigInt is not enumerable, because JSON.stringify would throw. */
+function withId(error, id)
+{
+    const keys = typeof id === "object" && id !== null ? Object.values(id) : [id];
+    const enumerable = keys.every(key => typeof key !== "bigint");
+
+    Reflect.defineProperty(error, "id", { value: id, enumerable, writable: true, configurable: true });
+    return error;
+}
+
 /* Converts an error that the addon threw, whose code is the name of a status. */
 function thrownError(error)
 {
@@ -119,5 +129,5 @@ function warnIgnored(feature)
 }
 
 module.exports = {
-    errorOf, lossOf, needsLibrary, outcomeOf, refusalOf, setRetryable, thrownError, warnIgnored, warnOnce
+    errorOf, lossOf, needsLibrary, outcomeOf, refusalOf, setRetryable, thrownError, warnIgnored, warnOnce, withId
 };
