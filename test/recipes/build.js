@@ -73,7 +73,7 @@ function node(text)
     return {
         files: { [file]: text, start: `exec node '${HOSTS}/host.js' "$PWD/${file}"` },
         compile: `mkdir node_modules && ln -s '${RELEASE}/bindings/node' node_modules/ddblock &&
-            ln -s '${ROOT}/test/npm/node_modules/aws-sdk' node_modules/`
+            ln -s '${ROOT}/test/npm/node_modules/aws-sdk' '${ROOT}/bindings/node/test/node_modules/@aws-sdk' node_modules/`
     };
 }
 

@@ -93,8 +93,8 @@ function fallbackFor(dynamodb)
     catch (error)
     {
         warnOnce(`${error.reason}\nLocks now use the requests of dynamodb-lock-client, sent through your SDK client. ` +
-            "Heartbeats need a free event loop, one failed heartbeat loses the lock, and a waiter waits a whole lease. " +
-            "Limits, data, fair order, jobs, listLocks and breakLock are not available.");
+            "Heartbeats need a free event loop, one failed heartbeat loses the lock, and without waitMs a waiter waits " +
+            "a whole lease. Limits, data, fair order, jobs, listLocks and breakLock are not available.");
         return documentClientOf(service);
     }
 }
