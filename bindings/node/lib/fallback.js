@@ -35,12 +35,29 @@ function loadSdk3()
     }
 }
 
+/* An error gets the number of tries in the place where SDK 3 has it, for isInDoubt in own-client.js. */
+async function resultOfSdk2(request)
+{
+    try
+    {
+        return await request.promise();
+    }
+    catch (error)
+    {
+        if (request.response?.retryCount > 0)
+        {
+            Reflect.defineProperty(error, "$metadata", { value: { attempts: request.response.retryCount + 1 }, configurable: true });
+        }
+        throw error;
+    }
+}
+
 /* Returns a function that sends a request of DynamoDB's own API, such as "getItem", and resolves to the reply. */
 function senderOf(service)
 {
     if (isSdk2(service))
     {
-        return (operation, request) => service[operation](request).promise();
+        return (operation, request) => resultOfSdk2(service[operation](request));
     }
     if (typeof service.getItem === "function")
     {

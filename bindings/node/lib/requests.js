@@ -110,4 +110,4 @@ function fence(lock, token)
     };
 }
 
-module.exports = { RELEASED_LEASE_MS, acquire, fence, look, release, remove, renew };
+module.exports = { RELEASED_LEASE_MS, acquire, fence, keyOf, look, release, remove, renew };
