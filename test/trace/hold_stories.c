@@ -21,6 +21,34 @@ TEST(a_throttled_heartbeat_is_sent_again)
                      "[ 417] A  applied, holds until 1416\n");
 }
 
+/* In an outage, the tries of a lock at risk would be at most 500 ms apart. */
+TEST(throttled_heartbeats_are_not_hurried_by_the_risk)
+{
+    struct world w = world_open();
+
+    w.config.lease_ms = 10000;
+    w.config.heartbeat = duration_from_ms(3333);
+    w = world_held(w);
+    FAULTS(&w, A, 6, .failed = DDBLOCK_THROTTLED);
+    world_run(&w, 9500);
+
+    EXPECT_TRACE(&w, "[3166] A  tick -> RENEW A2 of A1\n"
+                     "[3166] A  failed: THROTTLED\n"
+                     "[3666] A  tick -> RENEW A3 of A1\n"
+                     "[3666] A  failed: THROTTLED\n"
+                     "[4666] A  tick -> RENEW A4 of A1\n"
+                     "[4666] A  failed: THROTTLED\n"
+                     "[5997] A  tick -> RENEW A5 of A1\n"
+                     "[5997] A  failed: THROTTLED\n"
+                     "[6656] A  tick -> at risk\n"
+                     "[6995] A  tick -> RENEW A6 of A1\n"
+                     "[6995] A  failed: THROTTLED\n"
+                     "[7744] A  tick -> RENEW A7 of A1\n"
+                     "[7744] A  failed: THROTTLED\n"
+                     "[8305] A  tick -> RENEW A8 of A1\n"
+                     "[8305] A  applied -> no longer at risk, holds until 18295\n");
+}
+
 TEST(at_risk_and_saved)
 {
     struct world w = world_held(world_open());
