@@ -195,7 +195,7 @@ CMAKE
 }
 
 # Its own buffer_init, tests, options and install rules stay its own.
-@test "a CMake project can include the source" {
+@test "a CMake project can include the source, and use link-time optimisation" {
     mkdir including
     cp "$ROOT/examples/first_lock.c" including/program.c
     printf 'int buffer_init(void);\nint buffer_init(void)\n{\n    return 1;\n}\n' >including/own.c
@@ -209,12 +209,15 @@ target_link_libraries(shared PRIVATE ddblock::ddblock)
 install(TARGETS program)
 add_custom_target(uninstall)
 CMAKE
-    cmake -G Ninja -S including -B including-build -DFETCHCONTENT_SOURCE_DIR_DDBLOCK="$(realpath "$ROOT")" >/dev/null
+    cmake -G Ninja -S including -B including-build -DFETCHCONTENT_SOURCE_DIR_DDBLOCK="$(realpath "$ROOT")" \
+        -DCMAKE_BUILD_TYPE=Debug -DCMAKE_INTERPROCEDURAL_OPTIMIZATION=ON >/dev/null
     cmake --build including-build >/dev/null
     for program in shared program; do
         cp "including-build/$program" first_lock
         runs
     done
+    nm -gj --defined-only including-build/_deps/ddblock-build/src/libddblock.a >names
+    run ! grep -v '^ddblock_' names
     [ ! -e including-build/_deps/ddblock-build/cli ]
     cmake --install including-build --prefix "$PWD/including-prefix" >/dev/null
     [ "$(cd including-prefix && find . -type f)" = ./bin/program ]

@@ -1,0 +1,75 @@
+#!/usr/bin/env bats
+# machines.bats - what CMake and the scripts do on other machines than ours, and without a preset. Nothing is built or
+# installed; scripts/fresh-machine does that.
+
+bats_require_minimum_version 1.5.0
+
+PROJECT=$(realpath "$BATS_TEST_DIRNAME/../..")
+
+setup() {
+    cd "$BATS_TEST_TMPDIR" || exit
+    unset CFLAGS CMAKE_BUILD_TYPE
+}
+
+# flags_with OPTION…: prints how CMake would optimise the library.
+flags_with() {
+    cmake -G Ninja -S "$PROJECT" -B build "$@" >/dev/null
+    grep '"command".*ddblock_core.*/machine\.c' build/compile_commands.json |
+        grep -oE -- ' -(O.|D_FORTIFY_SOURCE=.|DNDEBUG)' | tr -d '\n'
+}
+
+@test "a plain build is optimised and hardened, unless the user chooses otherwise" {
+    [ "$(flags_with)" = ' -O2 -D_FORTIFY_SOURCE=2' ]
+    [ "$(flags_with -DCMAKE_C_FLAGS=-D_FORTIFY_SOURCE=3)" = ' -D_FORTIFY_SOURCE=3 -O2' ]
+    [ "$(flags_with -DCMAKE_C_FLAGS=-O1)" = ' -O1' ]
+    [ "$(flags_with -DCMAKE_C_FLAGS= -DCMAKE_BUILD_TYPE=Debug)" = '' ]
+}
+
+@test "CMake and the scripts say at once that they need Linux" {
+    run -1 cmake -G Ninja -S "$PROJECT" -B build -DCMAKE_SYSTEM_NAME=Windows
+    [[ $output == *'runs only on Linux'* ]]
+    run -1 env OSTYPE=darwin24 "$PROJECT/scripts/test" --unknown
+    [[ $output == *'runs only on Linux'* ]]
+}
+
+@test "scripts/test refuses a path with a space" {
+    mkdir 'my projects'
+    cp -r "$PROJECT/scripts" 'my projects'
+    run -1 'my projects/scripts/test' --unknown
+    [[ $output == *'with a space'*'move the clone'* ]]
+}
+
+@test "a checkout with autocrlf keeps its line ends" {
+    git -C "$PROJECT" rev-parse HEAD || skip 'no checkout of git'
+    git -C "$PROJECT" -c core.autocrlf=true cat-file --filters HEAD:scripts/demo >demo
+    run ! grep -q $'\r' demo
+}
+
+# apt_has PACKAGE VERSION…: from now on, apt knows only these.
+apt_has() {
+    command -v apt-cache || skip 'no apt'
+    . "$PROJECT/scripts/lib.sh"
+    printf 'Package: %s\nVersion: %s\nArchitecture: all\nStatus: install ok installed\n\n' "$@" >status
+    printf 'Dir "%s"; Dir::State::status "%s/status";\n' "$PWD" "$PWD" >apt.conf
+    mkdir -p etc/apt/{apt.conf,preferences,sources.list}.d
+    export APT_CONFIG=$PWD/apt.conf
+}
+
+@test "the default Java is chosen if it can run the emulator" {
+    apt_has default-jre-headless 2:1.21-76
+    [ "$(offered_package default-jre-headless)" = default-jre-headless ]
+    apt_has default-jre-headless 2:1.11-72build2
+    [ "$(offered_package default-jre-headless)" = openjdk-17-jre-headless ]
+}
+
+@test "if apt's packages are too old, each is named with a remedy, and none is installed" {
+    apt_has nodejs 12.22.9~dfsg-1ubuntu3 bats 1.2.1-3 libjansson-dev 2.14-2
+    # shellcheck disable=SC2317 # install_packages calls them
+    {
+        step() { echo "$1"; }
+        id() { echo 0; }
+    }
+    run -1 install_packages nodejs bats libjansson-dev
+    [[ $output == *'nodejs 18 or later'*nodejs.org*'bats 1.7 or later'* ]]
+    [[ $output != *'libjansson-dev 2.14'* && $output != *Installing* ]]
+}
