@@ -73,6 +73,14 @@ unpack_latest() {
     python_takes_a_lock
 }
 
+@test "the requirements with markers name both wheels, and choose this machine's" {
+    sed -n "s#^ddblock @ [^ ]*/releases/download/#ddblock @ $URL/releases/download/#p" "$PROJECT/docs/install.md" >requirements
+    [ "$(grep -cE '2014_(\w+)\.manylinux_2_17_\1\.whl .* platform_machine == "\1"$' requirements)" -eq 2 ]
+    python3 -m venv .venv
+    CC=false .venv/bin/pip install -r requirements
+    python_takes_a_lock
+}
+
 @test "the npm package, with this system's npm" {
     installs_for_node
 }
