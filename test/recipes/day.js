@@ -29,6 +29,7 @@ class Copy
     /** @type {"none" | "stall" | "reset"} What happens to its requests; see support/faults.js. */
     fault = "none";
     faultEndsAtRelease = false;
+    requests = 0;
     wasAnswered = false;
     hasReleased = false;
     wasSignalled = false;
@@ -70,6 +71,7 @@ class Copy
     {
         const body = await readBody(request);
 
+        this.requests++;
         if (body.includes("SET leaseDurationMs = :released"))
         {
             this.hasReleased = true;
@@ -175,13 +177,14 @@ class Day
         fs.writeFileSync(path.join(this.directory, file), "");
     }
 
-    /** @returns {Promise<Copy>} */
-    async startCopy()
+    /** @param {Copy["fault"]} [fault] @returns {Promise<Copy>} */
+    async startCopy(fault = "none")
     {
         const copy = new Copy(this, String.fromCharCode("a".charCodeAt(0) + this.copies.length));
 
         /* The tool gives a lock up a little before its lease ends. */
         this.earlyUntil ??= performance.now() + 0.9 * this.leaseMs;
+        copy.fault = fault;
         await copy.start();
         this.copies.push(copy);
         return copy;

@@ -98,6 +98,31 @@ const EVENTS = {
         return holder;
     },
 
+    /* SIGTERM reaches a holder, a waiter and a copy whose first request is in doubt, while the table is silent. Their
+     * successor starts before the outage is over. */
+    async "restart-in-outage"(day, holder, waiter)
+    {
+        const newcomer = await day.startCopy("stall");
+
+        await day.until("the third copy asks", () => newcomer.requests > 0);
+        holder.fault = waiter.fault = "stall";
+        day.copies.forEach(copy => copy.kill("SIGTERM"));
+        const signalled = performance.now();
+
+        await day.until("the copies end", () => day.copies.every(copy => copy.hasEnded));
+        const tookMs = Math.round(performance.now() - signalled);
+
+        console.log(`the copies ended ${tookMs} ms after SIGTERM`);
+        assert(tookMs < 10000, "Docker would have killed a copy");
+        const next = await day.startCopy("reset");
+
+        await day.until("the successor outlasts the usual four tries", () => next.requests > 6 || next.hasEnded);
+        await day.until("the successor warns", () => next.output.includes("ddblock: ") || next.hasEnded);
+        assert(!next.hasEnded && !next.hasReleased, "the successor has given up");
+        next.fault = "none";
+        return resumption(day, holder);
+    },
+
     /* Only for leaders, which get no warning of this loss. The waiter leaves first, because a break lets it overlap. */
     async break(day, holder, waiter)
     {

@@ -15,6 +15,7 @@ const { block, edit, excerpt, go, java, native, node, python, read, script } = r
  * @property {boolean} [skipsIfBusy] It succeeds without working while another copy has the lock.
  * @property {boolean} [skipsIfDone] It succeeds without working once another copy has finished.
  * @property {boolean} [campaigns] It outlasts an outage, and succeeds if it resigns on SIGTERM.
+ * @property {boolean} [restartsInOutage] It ends within 10 s of SIGTERM even in an outage, and can start in one.
  * @property {boolean} [diesOfSigterm] It has no handler, so its lock expires.
  * @property {{events: RegExp, page: string, says: string}[]} [overlaps] Where it may overlap, as its page must admit. */
 
@@ -91,6 +92,12 @@ const LAMBDA = {
 /** @type {Record<string, Recipe>} */
 const LIBRARY_RECIPES = {
     c: { build: () => native("c", edit(block("README.md", "int main"), ENDLESS, STEP)), diesOfSigterm: true },
+    "c-leader": {
+        build: () => native("c", edit(read("examples/leader.c"),
+            ["while (!must_stop(lock))", "for (int step = 1; !work_has_stopped(step, must_stop(lock)); step++)"],
+            [/nanosleep.*/, "if (!work_step(step)) return FAILED; else if (!work_goes_on()) return FINISHED;"]), "locks $ADDRESS"),
+        campaigns: true, restartsInOutage: true
+    },
     cpp: {
         build: () => native("cpp", edit(read("examples/first_lock.cpp"), ENDLESS, STEP, ["store::file", "store::dynamodb"]),
             "locks backup"),

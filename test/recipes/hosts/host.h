@@ -3,6 +3,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <time.h>
 #include <unistd.h>
 
 static void note(const char *what)
@@ -33,24 +34,31 @@ static bool work_goes_on(void)
     return false;
 }
 
+/* Returns true 1.5 s after the last step that began before the work was asked to stop. */
+static inline bool work_has_stopped(int step, bool must_stop)
+{
+    static bool asked;
+    static double stop_by;
+    struct timespec time;
+
+    clock_gettime(CLOCK_MONOTONIC, &time);
+    double now = (double)time.tv_sec + (double)time.tv_nsec / 1e9;
+
+    asked = must_stop || (asked && step > 1);
+    if (!asked) {
+        stop_by = now + 1.5;
+    }
+    return now > stop_by;
+}
+
 #ifdef __cplusplus
-#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <stdexcept>
 
 void serve(std::uint64_t, const std::function<bool()> &must_stop)
 {
-    std::chrono::steady_clock::time_point stop_by;
-
-    for (int step = 1; work_goes_on(); step++) {
-        auto now = std::chrono::steady_clock::now();
-
-        if (!must_stop()) {
-            stop_by = now + std::chrono::milliseconds(1500);
-        } else if (now > stop_by) {
-            return;
-        }
+    for (int step = 1; work_goes_on() && !work_has_stopped(step, must_stop()); step++) {
         if (!work_step(step)) {
             throw std::runtime_error("the work fails");
         }

@@ -1,0 +1,117 @@
+/* leader.c - a service of which one instance leads, while the others stand by: leader TABLE ADDRESS
+ *
+ * It waits for a table that is unreachable at the start, and campaigns again after a loss. SIGTERM
+ * ends it within Docker's ten seconds, even if the table is silent. See docs/leader-election.md. */
+#include <ddblock/ddblock.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+enum {
+    STOP_MS = 3000,    /* The time that serve has to stop, of the default lease of 10 s. */
+    RELEASE_MS = 3000, /* Enough for a second try. A lock that is not released expires. */
+    SIGNAL_MS = 100,   /* How soon a standby notices a signal. */
+};
+
+enum outcome { FINISHED, FAILED, STOPPED };
+
+static volatile sig_atomic_t ending;
+
+static void on_signal(int number)
+{
+    (void)number;
+    ending = 1;
+}
+
+static void on_log(void *user, ddblock_log_level level, const char *message)
+{
+    (void)user;
+    if (level <= DDBLOCK_LOG_WARNING) {
+        fprintf(stderr, "ddblock: %s\n", message);
+    }
+}
+
+static bool must_stop(const ddblock_lock *lock)
+{
+    return ending || ddblock_lock_remaining_ms(lock) < STOP_MS;
+}
+
+/* Put your work here. It must call must_stop several times a second, and send the token with each
+ * write. To resign and end the program, return FINISHED or FAILED. */
+static enum outcome serve(const ddblock_lock *lock)
+{
+    while (!must_stop(lock)) {
+        nanosleep(&(struct timespec){.tv_nsec = 100000000}, NULL);
+    }
+    return STOPPED;
+}
+
+/* Waits for the lock, serves while it lasts, and releases it. */
+static enum outcome campaign(ddblock_client *client, const char *address)
+{
+    ddblock_id id = ddblock_id_string("leader");
+    ddblock_acquire_options options;
+    ddblock_lock *lock = NULL;
+    ddblock_error error;
+    enum outcome outcome = STOPPED;
+
+    ddblock_acquire_options_init(&options);
+    options.wait_ms = DDBLOCK_FOREVER;
+    options.keep_trying = 1; /* The table may be unreachable at the start. */
+    options.data = address;
+    options.data_size = strlen(address);
+
+    ddblock_status status = ddblock_acquire_start(client, &id, &options, &lock, &error);
+    if (status == DDBLOCK_OK) {
+        do {
+            status = ddblock_acquire_wait(lock, SIGNAL_MS, &error);
+        } while (status == DDBLOCK_PENDING && !ending);
+    }
+    if (status == DDBLOCK_OK) {
+        fprintf(stderr, "leading with token %" PRIu64 "\n", ddblock_lock_fencing_token(lock));
+        outcome = serve(lock);
+        fprintf(stderr, "no longer leading\n");
+    } else if (status != DDBLOCK_PENDING) {
+        fprintf(stderr, "%s\n", error.message); /* The table is missing, for example. */
+        outcome = FAILED;
+    }
+    /* This also cancels a wait. ddblock_release could take more than ten seconds. */
+    if (ddblock_release_within(lock, RELEASE_MS, &error) != DDBLOCK_OK) {
+        fprintf(stderr, "%s\n", error.message);
+    }
+    return outcome;
+}
+
+int main(int argc, char **argv)
+{
+    struct sigaction action = {.sa_handler = on_signal};
+    ddblock_dynamodb_options options;
+    ddblock_store *store = NULL;
+    ddblock_client *client = NULL;
+    ddblock_error error;
+    enum outcome outcome = STOPPED;
+
+    if (argc != 3) {
+        fprintf(stderr, "usage: leader TABLE ADDRESS\n");
+        return 64;
+    }
+    sigaction(SIGTERM, &action, NULL);
+    sigaction(SIGINT, &action, NULL);
+    ddblock_dynamodb_options_init(&options);
+    options.lock_table = argv[1];
+    options.log = on_log;
+    if (ddblock_store_open_dynamodb(&options, &store, &error) != DDBLOCK_OK ||
+        ddblock_client_open(store, NULL, &client, &error) != DDBLOCK_OK) {
+        fprintf(stderr, "%s\n", error.message);
+        outcome = FAILED;
+    }
+    while (outcome == STOPPED && !ending) {
+        outcome = campaign(client, argv[2]);
+    }
+    ddblock_client_close(client);
+    ddblock_store_close(store);
+    return outcome == FAILED ? 1 : 0;
+}
