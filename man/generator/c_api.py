@@ -13,8 +13,8 @@ import c_headers
 from c_headers import Entry
 
 COMPILE = "cc program.c $(pkg-config --cflags --libs ddblock)"
-# What a comment can refer to: a document, a manual page, a header, a name with an underscore, or any
-# other name in backticks. Quoted text is matched too, so that nothing in it is taken for a name.
+# What a comment can refer to: a document, a manual page, a header, a name with an underscore, or
+# any name in backticks. Quoted text is matched too, so that nothing in it is taken for a name.
 REFERENCE = re.compile(
     r'("[^"]*"|`[^`]+`|docs/[\w-]+\.md|[\w-]+\([1-8]\)|<[\w/]+\.h>|\w+\.h\b'
     r"|\*?\w*_\w*(?:\.\w+|\[\w\])?)"
