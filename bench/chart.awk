@@ -1,13 +1,18 @@
-# chart.awk - draws the README's table of figures as SVG: a panel for each row, a bar for each client.
-# The lines of text below the table, which give the conditions, stand below the panels.
+# chart.awk - draws the README's tables of figures as SVG. Each table is a band, with a panel for each of its rows and a
+# bar for each client. The lines of text below the tables, which give the conditions, stand below the bands.
 # It has its own background, which is light or dark as the reader prefers.
 BEGIN {
     FS = " *[|] *"
-    WIDTH = 420; NAME = 155; BAR = 165; LINE = 22; MARGIN = 10
+    WIDTH = 920; NAME = 285; FIGURE = 85; LETTER = 8.5; LINE = 22; MARGIN = 10
+    top = MARGIN + 16
 }
 
 function text(x, y, class, words) {
-    printf "<text x=\"%d\" y=\"%d\" class=\"%s\">%s</text>\n", x, y, class, words
+    body = body sprintf("<text x=\"%d\" y=\"%d\" class=\"%s\">%s</text>\n", x, y, class, words)
+}
+
+function bar(x, y, width, colour) {
+    body = body sprintf("<rect x=\"%d\" y=\"%d\" width=\"%.0f\" height=\"16\" fill=\"%s\"/>\n", x, y - 13, width, colour)
 }
 
 # The cells of a row have one unit, and begin with the figure.
@@ -16,78 +21,66 @@ function number(cell) {
     return cell + 0
 }
 
-function is_ours(client) {
-    return cells[1, client] ~ /^ddblock/
-}
-
-# The figure for which a bar has its full length. The contest between ddblock and the best other client must be
-# visible, so if the largest figure would dwarf both, it is twice the larger of the two.
-function scale(row,    client, figure, most, best, contest) {
-    for (client = 1; client <= clients; client++) {
-        figure = number(cells[row, client])
-        most = figure > most ? figure : most
-        if (is_ours(client)) {
-            contest = figure > contest ? figure : contest
-        } else {
-            best = best == "" || figure < best ? figure : best
-        }
+# A title that is too wide begins on the line above.
+function title(x, y, width, words,    first) {
+    if (length(words) * LETTER > width) {
+        first = substr(words, 1, int(width / LETTER))
+        sub(/ [^ ]*$/, "", first)
+        text(x, y - 18, "title", first)
+        words = substr(words, length(first) + 2)
     }
-    contest = best > contest ? best : contest
-    return contest > 0 && most > 3 * contest ? 2 * contest : most
+    text(x, y, "title", words)
 }
 
-function bar(x, y, width, colour) {
-    printf "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"16\" fill=\"%s\"/>\n", x, y - 13, width, colour
-}
-
-# A bar that is too long for the scale ends in three pieces.
-function panel(row, x, y,    client, full, width, colour, piece) {
-    text(x, y, "title", cells[row, 0])
-    full = scale(row)
+# The bars are proportional to their figures, and the longest fills the panel.
+function panel(row, x, y, width,    client, most, size) {
+    title(x, y, width, cells[row, 0])
     for (client = 1; client <= clients; client++) {
-        y += LINE
-        width = (cells[row, client] ~ /^[0-9]/) + (full > 0 ? BAR * number(cells[row, client]) / full : 0)
-        colour = is_ours(client) ? "#2f6fd0" : "#6f7b87"
-        text(x, y, "name", cells[1, client])
-        bar(x + NAME, y, width > BAR + 1 ? BAR : width, colour)
-        if (width > BAR + 1) {
-            for (piece = 0; piece < 3; piece++) {
-                bar(x + NAME + BAR + 3 + 7 * piece, y, 4 - piece, colour)
-            }
-            width = BAR + 19
-        }
-        text(x + NAME + width + 6, y, "figure", cells[row, client])
+        most = number(cells[row, client]) > most ? number(cells[row, client]) : most
     }
+    for (client = 1; client <= clients; client++) {
+        size = most > 0 ? (width - FIGURE) * number(cells[row, client]) / most : 0
+        bar(x, y + LINE * client, size, cells[1, client] ~ /^ddblock/ ? "#2f6fd0" : "#6f7b87")
+        text(x + size + 6, y + LINE * client, "figure", cells[row, client])
+    }
+}
+
+function band(    row, client, width) {
+    width = (WIDTH - NAME - 2 * MARGIN) / (rows - 1)
+    for (client = 1; client <= clients; client++) {
+        text(MARGIN, top + LINE * (client + 1), "name", cells[1, client])
+    }
+    for (row = 2; row <= rows; row++) {
+        panel(row, MARGIN + NAME + width * (row - 2), top + LINE, width)
+    }
+    top += LINE * (clients + 2)
+    rows = 0
 }
 
 /^\|/ && !/^\| ---/ {
     rows++
     clients = NF - 3
     for (client = 0; client <= clients; client++) {
-        cell = $(client + 2)
-        cells[rows, client] = rows == 1 && sub(/.* for /, "", cell) ? cell " client" : cell
+        cells[rows, client] = $(client + 2)
     }
 }
 
+/^$/ && rows > 0 {
+    band()
+}
+
 /^[A-Za-z]/ {
-    note[++notes] = $0
+    text(MARGIN, top += LINE, "note", $0)
 }
 
 END {
-    note[++notes] = "Shorter is better. A bar that ends in pieces is cut short."
-    step = LINE * (clients + 2)
-    height = step * int(rows / 2) + LINE * notes + 2 * MARGIN
+    text(MARGIN, top += LINE, "note", "Shorter is better. Each panel has its own linear scale.")
+    height = top + MARGIN + 6
     printf "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\" viewBox=\"0 0 %d %d\" role=\"img\">\n",
-        2 * (WIDTH + MARGIN), height, 2 * (WIDTH + MARGIN), height
+        WIDTH, height, WIDTH, height
     print "<title>ddblock beside other lock clients; shorter is better</title>"
     print "<style>text { font: 14px sans-serif; fill: #57606a } .title { font-weight: bold } .paper { fill: #fff }"
     print "@media (prefers-color-scheme: dark) { .paper { fill: #0d1117 } text { fill: #9ba6b2 } }</style>"
     print "<rect class=\"paper\" width=\"100%\" height=\"100%\" rx=\"6\"/>"
-    for (row = 2; row <= rows; row++) {
-        panel(row, MARGIN + WIDTH * (row % 2), MARGIN + 16 + step * int((row - 2) / 2))
-    }
-    for (line = 1; line <= notes; line++) {
-        text(MARGIN, height - MARGIN - 6 - LINE * (notes - line), "note", note[line])
-    }
-    print "</svg>"
+    print body "</svg>"
 }
