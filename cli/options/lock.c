@@ -54,7 +54,8 @@ const struct option lock_option_table[] = {
      .brief = "how long to wait for the lock; default forever"},
     {"no-wait", NULL,
      "do not wait for a live holder (--wait 0); may still\n"
-     "wait up to a minute to take over from a dead one",
+     "wait up to a minute plus its lease to take over\n"
+     "from a dead one",
      .function = check_wait_options, .letter = 'n', .group = GROUP_WAITING,
      .brief = "exit with 75 if somebody else holds the lock"},
     {"retries", "N",

@@ -10,7 +10,7 @@ setup_file() {
     [ -e "${DDBLOCK_RELEASE:-}" ] || return 0
     export HOME=$BATS_FILE_TMPDIR
     cd "$ROOT"
-    eval "$(block docs/c.md 'cmake --install' | sed '1d; s/^\$ //; s/--prefix/--component Unspecified &/')" >/dev/null
+    eval "$(block docs/install.md 'export PKG_CONFIG_PATH' | sed 's/^\$ //; s/--prefix/--component Unspecified &/')" >/dev/null
 }
 
 setup() {
@@ -52,22 +52,66 @@ start() {
     block docs/c.md 'cc threads.c' | does_what_it_shows
 }
 
-@test "step 3: a caught signal ends the guide's wait, but not ddblock_acquire" {
-    local name
+# Writes two forms of first.c that get a signal ten times a second: plain.c, and stoppable.c with the guide's wait.
+write_waiters() {
     { echo '#include <ddblock/ddblock.h>' && block docs/c.md acquire_unless_stopping c; } >stopping.h
     echo 'static void stop(int number) { stopping = number; (void)acquire_unless_stopping; }' >>stopping.h
     sed '1i #include "stopping.h"
          s/wait_ms = 3000;/wait_ms = 60000; signal(SIGALRM, stop); ualarm(100000, 100000);/' first.c >plain.c
     sed 's/ddblock_acquire(/acquire_unless_stopping(/' plain.c >stoppable.c
+}
+
+@test "step 3: a caught signal ends the guide's wait, but not ddblock_acquire" {
+    local name
+    write_waiters
     for name in first plain stoppable; do compile $name; done
     start first 120
     in_time grep -q working first.log
     start plain 0
     run -1 ./stoppable
-    [[ $output == CANCELLED:* ]]
+    [[ $output == PENDING:* ]]
     run -1 ./first # Meanwhile, the plain waiter gets many signals.
     kill "${pids[0]}"
     wait "${pids[1]}"
+}
+
+@test "step 3: the guide's wait ends in time even if the table is silent" {
+    write_waiters
+    sed -i 's/_file/_dynamodb/; s/file.path/file.lock_table/; s/ualarm([^)]*)/alarm(2)/' stoppable.c
+    compile stoppable
+    node -e 'net.createServer().listen(0, "127.0.0.1", function () { console.log(String(this.address().port)); })' >port 3>&- &
+    pids+=($!)
+    in_time test -s port
+    AWS_ENDPOINT_URL=http://127.0.0.1:$(<port) AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=test run -1 timeout 12 ./stoppable
+    [[ $output == PENDING:* ]]
+}
+
+@test "step 4: the log function prints a warning" {
+    block docs/c.md print_warning c >warning.h
+    sed -i '/<unistd.h>/r warning.h
+            /file.path/a file.log = print_warning;' first.c
+    compile first
+    start first 60
+    in_time grep -q working first.log
+    ddblock break --yes --file locks backup
+    in_time grep '^ddblock: .*released by somebody else' first.log
+}
+
+@test "the reference's example of ddblock_acquire works under the lock" {
+    cat >example.c <<C
+#include <ddblock/ddblock.h>
+#include <stdio.h>
+#define work(lock) puts(ddblock_lock_remaining_ms(lock) > 0 ? "held" : "not held")
+int main(void)
+{
+    ddblock_store *store;
+    ddblock_client *client;
+    if (ddblock_store_open_memory(&store, NULL) || ddblock_client_open(store, NULL, &client, NULL)) return 1;
+    $(block docs/reference/c-lock.md 'work.lock')
+}
+C
+    compile example
+    [ "$(./example 2>&1)" = held ]
 }
 
 @test "steps 3 and 5: a second acquisition in one thread waits for as long as the table says" {
