@@ -18,3 +18,7 @@ setup() {
 @test "stores, inspection, and work without the addon" {
     node_test stores show fallback idle
 }
+
+@test "many tenants, and polls through the program's own client" {
+    node_test tenants polling
+}

@@ -58,3 +58,14 @@ JS
     run -0 "${bun[@]}" -e 'try { require("ddblock").memoryStore(); } catch (error) { console.log(error.code); }'
     [ "$output" = ERR_DLOPEN_FAILED ]
 }
+
+@test "Deno: a lock through the SDK" {
+    [ "$(uname -m)" = x86_64 ] || skip "the pinned Deno is for x86-64"
+    program_with_sdk
+    npm install --prefix deno --no-audit --no-fund --ignore-scripts @deno/linux-x64-glibc@2.9.6
+    chmod +x deno/node_modules/@deno/linux-x64-glibc/deno
+    echo '{"type": "commonjs"}' >package.json
+    DENO_NO_UPDATE_CHECK=1 DENO_DIR=$PWD/deno/cache \
+        run -0 deno/node_modules/@deno/linux-x64-glibc/deno run --allow-all --cached-only program.js
+    [[ $output == *"addon needs Node.js"*"token 1"* ]]
+}

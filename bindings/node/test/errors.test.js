@@ -88,4 +88,31 @@ test("withLock and await using say once not to repeat the work", async () =>
         { ...expected, message: "busy; this error is only about the release, so it is no reason to repeat the work" });
 });
 
+test("errors for a busy or lost lock have its id, and can be logged as JSON", async () =>
+{
+    for (const [id, logged] of [["a", "a"], [{ id: "a", sort: 1 }, { id: "a", sort: 1 }], [7n], [{ id: "a", sort: 7n }]])
+    {
+        const client = new FailOpen({ store: memoryStore(), leaseDurationMs: 60000, ...id.sort && { sortKey: "sort" } });
+        const named = code => error =>
+        {
+            assert.deepStrictEqual([error.code, error.id, JSON.parse(JSON.stringify(error)).id], [code, id, logged]);
+            return true;
+        };
+        let held;
+
+        await assert.rejects(client.withLock(id, async lock =>
+        {
+            held = lock;
+            await assert.rejects(client.acquireLock(id, { waitMs: 0 }), named("FailedToAcquireLock"));
+            await assert.rejects(client.acquireLocks([id], { waitMs: 0 }), named("FailedToAcquireLock"));
+            await client.breakLock(id, await client.showLock(id));
+        }), named("LockLost"));
+        await assert.rejects(held.release(), named("FailedToReleaseLock"));
+        await assert.rejects(held.ensure(1), named("LockLost"));
+        const { signal } = await client.acquireLock(id);
+        await client.close();
+        named("LockLost")(signal.reason);
+    }
+});
+
 support.mustEnd();

@@ -86,6 +86,34 @@ test("it has said once what is lacking, and what cannot work is an error", () =>
     assert.throws(() => bare.memoryStore(), /no lock file or memory store/);
 });
 
+for (const [name, make] of Object.entries({
+    "SDK 2": (endpoint, tries) => new (support.sdk2().DynamoDB)({ ...support.place(endpoint), maxRetries: tries - 1 }),
+    "SDK 3": (endpoint, tries) => new sdk3.DynamoDB({ ...PLACE, endpoint, maxAttempts: tries })
+}))
+{
+    test(`${name}: a failed acquisition warns only if it may have left a fail-closed lock`, async t =>
+    {
+        const proxy = await support.startProxy();
+
+        async function warningOf(sort, tries)
+        {
+            warnings.length = 0;
+            await assert.rejects(new bare.FailClosed({ ...TABLE, dynamodb: make(proxy.endpoint, tries), acquirePeriodMs: 1 })
+                .acquireLock({ id: name, sort }));
+            await new Promise(setImmediate);
+            return warnings.join();
+        }
+
+        t.after(proxy.stop);
+        for (const [sort, [fault, tries]] of [["drop-reply", 1], ["drop-reply", 2], ["apply 500", 1]].entries())
+        {
+            await proxy.tell(`on PutItem 1 ${fault}`);
+            assert.match(await warningOf(sort, tries), new RegExp(`may have acquired .*${name}.*ddblock break`));
+            assert.strictEqual(await warningOf(sort, tries), ""); /* Now the lock is only busy. */
+        }
+    });
+}
+
 for (const platform of ["darwin", "win32"])
 {
     test(`as on ${platform}: it installs, sends heartbeats, and does not hide a loss`, async () =>

@@ -153,4 +153,25 @@ test("the clean-up after a lost reply outlives its client", { timeout: 120000 },
     }
 });
 
+test("after a garbage collection, a new client remembers a dead holder, and has the current keys", async () =>
+{
+    const Item = { id: "collected", owner: "dead", guid: Buffer.alloc(64), fencingToken: 7, leaseDurationMs: 2000 };
+
+    await support.documentClient().put({ TableName: "locks", Item }).promise();
+    const { out } = await support.run(`
+        const { PACKAGE, place, sleep } = require(process.env.SUPPORT);
+        const dynamodb = place();
+        const attempt = () => new (require(PACKAGE).FailOpen)({ ...${JSON.stringify(TABLE)}, dynamodb, leaseDurationMs: 60000 })
+            .withLock("collected", { waitMs: 0, takeOverWaitMs: 0 }, () => console.log("taken")).catch(error => console.log(error.status));
+        const collect = ms => sleep(ms).then(() => gc());
+
+        attempt().then(() => collect(2200)).then(attempt).then(() => collect(100)).then(() =>
+        {
+            dynamodb.accessKeyId += "X";
+            return attempt();
+        });`, { args: ["--expose-gc"] });
+
+    assert.strictEqual(out, "NOT_ACQUIRED\ntaken\nNO_TABLE\n");
+});
+
 support.mustEnd();

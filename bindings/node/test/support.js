@@ -81,11 +81,13 @@ function item(table, Key)
 }
 
 /* Runs a program of the test's, as text; resolves to what it printed and how it ended. */
-function run(program, { args = [], env = {} } = {})
+function run(program, { args = [], env = {}, descriptors } = {})
 {
     return new Promise(resolve =>
     {
-        const child = spawn(process.execPath, [...args, "-e", program], {
+        const limited = descriptors === undefined ? [] : ["sh", "-c", `ulimit -n ${descriptors} && exec "$@"`, "sh"];
+        const [command, ...words] = [...limited, process.execPath, ...args, "-e", program];
+        const child = spawn(command, words, {
             env: { ...process.env, NODE_TEST_KEY: KEYS.accessKeyId, SUPPORT: __filename, ...env }
         });
         let out = "";

@@ -147,4 +147,16 @@ test("a wait for a table that has never answered warns once, and a wait for a ho
     assert.match(warnings[0], /127\.0\.0\.1.*; still trying$/);
 });
 
+test("a mocked send of SDK 3 causes one warning, and the locks reach the table", async t =>
+{
+    const { DynamoDBClient } = require("@aws-sdk/client-dynamodb");
+    const client = new FailOpen({ ...CONFIG, dynamodb: new DynamoDBClient({ ...support.place(), credentials: { ...support.KEYS } }) });
+    const use = () => client.withLock("mocked", () => {});
+
+    assert.deepStrictEqual(await warningsOf(use), []);
+    t.mock.method(DynamoDBClient.prototype, "send", assert.fail);
+    assert.match((await warningsOf(() => use().then(use))).join("\n"), /^.*is mocked.*still reach the table.*$/);
+    assert.strictEqual((await support.item("locks", { id: "mocked" })).fencingToken, 3);
+});
+
 support.mustEnd();

@@ -14,7 +14,7 @@ import boto3
 import botocore.session
 import pytest
 from botocore.credentials import DeferredRefreshableCredentials
-from support import ROOT, Program, eventually, tool
+from support import ROOT, Program, Python, eventually, tool
 
 import ddblock
 
@@ -142,3 +142,19 @@ def test_a_session_without_credentials(table: str, monkeypatch: pytest.MonkeyPat
     locks = ddblock.dynamodb(table, session=boto3.Session())
     with locks, pytest.raises(ddblock.Error, match="boto3 session has no credentials"):
         locks.lock("a").try_acquire()
+
+
+def test_the_roots_of_boto3_are_not_read_through_mock_open(python: Python, table: str) -> None:
+    program = python(f"""
+        from unittest import mock
+
+        def use():
+            with ddblock.dynamodb({table!r}) as locks, locks.lock("a") as held:
+                print(held.token)
+
+        with mock.patch("builtins.open", mock.mock_open(read_data="id,amount")) as fake:
+            use()
+        fake.assert_not_called()
+        use()
+    """)
+    assert program.ends_quietly() == "1\n2\n"

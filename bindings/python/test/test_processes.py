@@ -315,3 +315,29 @@ def test_a_store_refuses_a_finalizer_at_exit_and_serves_atexit(python: Python) -
     """
     output = python(source, first="").ends_quietly()
     assert output == "absent\nPython is exiting: use atexit instead of __del__\n"
+
+
+def test_the_time_limit_of_a_task_queue_ends_a_waiting_thread(python: Python) -> None:
+    program = python("""
+        import ctypes, sys, threading, time
+
+        def task():
+            try:
+                locks.lock("a").acquire()
+            except TimeoutError:
+                print("ended")
+
+        sys.setswitchinterval(60)  # The thread keeps the GIL until it sleeps.
+        locks = ddblock.memory(lease=600)
+        with locks.lock("a"):
+            thread = threading.Thread(target=task)
+            thread.start()
+            while sys._current_frames()[thread.ident].f_code.co_name != "_block":
+                time.sleep(0.01)
+            limit = ctypes.py_object(TimeoutError)
+            ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread.ident), limit)
+            thread.join()
+        with locks.lock("a") as held:
+            print(held.token)
+    """)
+    assert program.ends_quietly() == "ended\n2\n"
