@@ -15,7 +15,7 @@ function descriptorLimit()
 {
     try
     {
-        return (limit ??= Number(/^Max open files +(\d+)/m.exec(fs.readFileSync("/proc/self/limits", "utf8"))[1]));
+        return (limit ??= Number(/^Max open files +(\d+)/m.exec(fs.readFileSync("/proc/self/limits", "utf8"))?.[1] ?? USUAL_LIMIT));
     }
     catch
     {
