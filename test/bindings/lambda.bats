@@ -14,6 +14,8 @@ setup() {
     # A separate access key has separate tables.
     export AWS_ACCESS_KEY_ID="LAMBDA$RANDOM$RANDOM" AWS_ENDPOINT_URL_DYNAMODB=$DDBLOCK_TEST_DYNAMODB_ENDPOINT
     DDBLOCK_CONFIG=/dev/null "$DDBLOCK" table create locks
+    mkdir node_modules
+    ln -s "$ROOT/bindings/node/test/node_modules/@aws-sdk" node_modules/
     block js >handler.js
     block python >handler.py
     # The work returns its token, or is killed in the middle.
@@ -55,7 +57,7 @@ recovers() {
 }
 
 @test "bundles, with and without the addon" {
-    local tools=$ROOT/bindings/node/test/node_modules/.bin
+    local tools=$ROOT/bindings/node/test/node_modules/.bin token=1
     mkdir modules
     ln -s "$DDBLOCK_NODE_PACKAGE" modules/ddblock
     PATH=$tools:$PATH
@@ -74,9 +76,8 @@ webpack({ mode: "none", target: "node", entry: "$PWD/handler.js",
 JS
     node webpack.config.js
     for bundler in esbuild webpack; do
-        run invoked "whole/$bundler.js"
-        echo "$output"
-        [ "$status" -ne 0 ]
-        [[ $output == *"--external:ddblock"* ]]
+        run -0 invoked "whole/$bundler.js"
+        [[ $output == *"DdblockWarning"*"--external:ddblock"* ]]
+        [ "${lines[-1]}" = $((++token)) ]
     done
 }

@@ -29,6 +29,9 @@ block() {
 # examples_run: each prints what it should, and leaves the lock released.
 examples_run() {
     block 'import { FailOpen }' >report.mjs
+    ln -s "$ROOT/bindings/node/test/node_modules/@aws-sdk" node_modules/
+    { sed '/^await/,$d' report.mjs && grep -o 'await client.createTable([^)]*)' "$ROOT/bindings/node/README.md"; } >table.mjs
+    node table.mjs
     [ "$(node report.mjs)" = 'token 1' ]
     sed -n '/^```javascript$/,/^```$/{/^```/!p}' "$ROOT/docs/migrating-from-node.md" |
         sed 's/require("dynamodb-lock-client")/require("ddblock")/; s/"mylocks"/"id"/' >moved.js

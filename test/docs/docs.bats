@@ -153,12 +153,6 @@ setup() {
     block docs/migrating-from-node.md 'ddblock run' | does_what_it_shows
 }
 
-@test "migrating-from-node.md: it has the defects that are tested, and no others" {
-    diff <(grep -oE '\bD[0-9]+' "$ROOT/docs/migrating-from-node.md" | sort) \
-        <(grep -oE 'hazard\("(D[0-9]+,? ?)+' "$ROOT/test/interop/hazards_test.js" |
-            grep -oE 'D[0-9]+' | sort -u)
-}
-
 # in_texts PROGRAM [FILE]: runs awk on that file and on all Markdown that was not built or installed. Fails if it prints.
 in_texts() {
     cd "$ROOT"

@@ -39,6 +39,18 @@ compile() {
     run -1 "$PYTHON" -m pytest -q
 }
 
+@test "testing.md: Python's stores are shared by table, and keep the program's lease" {
+    block docs/testing.md '^# conftest.py' python >conftest.py
+    "$PYTHON" - <<'PYTHON'
+import conftest, ddblock
+
+with ddblock.dynamodb("locks", lease=600, region="eu-north-1", session=None).lock("a") as held:
+    assert held.remaining > 300
+    assert ddblock.dynamodb(table="locks").lock("a").try_acquire() is None
+    assert ddblock.dynamodb("others").lock("a").try_acquire() is not None
+PYTHON
+}
+
 @test "testing.md: Node.js" {
     block docs/testing.md memoryStore js >test.mjs
     node test.mjs

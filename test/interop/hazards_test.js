@@ -1,6 +1,6 @@
 /* hazards_test.js - where a defect of the other client could hurt ours, and what ours does about
- * it. The names D1, D4, … are those of docs/migrating-from-node.md. Each test first shows that
- * the hazard is real in the package. */
+ * it. Tests of one defect share a name, such as D4; docs/migrating-from-node.md lists those that
+ * affect users. Each test first shows that the hazard is real in the package. */
 "use strict";
 
 const assert = require("assert");

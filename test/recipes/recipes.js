@@ -116,7 +116,7 @@ const LIBRARY_RECIPES = {
     },
     "python-daily": {
         build: () => python(edit(block("bindings/python/README.md", "once_per"),
-            [/^locks.create_table[^@]*/m, ""], [/(?<=^report\("sales"\))[^]*/m, ""], [/(\S+\.check)\(\)/, "work($1)"])),
+            [/(?<=^report\("sales"\))[^]*/m, ""], [/(\S+\.check)\(\)/, "work($1)"])),
         diesOfSigterm: true, skipsIfDone: true
     },
     "python-lambda": {

@@ -64,7 +64,8 @@ class Acquired:
         """For how many seconds the lock stays held, even if no heartbeat gets through.
 
         It is 0 after a loss or release, and infinite for a fail-closed lock.
-        If somebody breaks the lock, it becomes 0 only at the next heartbeat.
+        If somebody breaks the lock, it becomes 0 only at the next heartbeat. A fail-closed holder
+        learns of that only at its release.
         """
         ms = min(handle.call(lib.ddblock_lock_remaining_ms) for handle in self._handles)
         return float("inf") if ms == native.FOREVER else ms / 1000

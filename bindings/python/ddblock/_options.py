@@ -149,13 +149,17 @@ class DynamodbOptions(ClientOptions, total=False):
     sort_key: Annotated[Optional[str], _Field("sort_key", _text)]
     """The name of the table's sort key, if it has one."""
     region: Annotated[Optional[str], _Field("region", _text)]
-    """The table's region. Default: that of the AWS CLI, or of the boto3 session."""
+    """The table's region. Default: that of the AWS CLI, or of the boto3 session. On EC2, set this
+    or AWS_REGION: the instance's region is not used.
+    """
     endpoint: Annotated[Optional[str], _Field("endpoint", _text)]
     """The URL of DynamoDB or of an emulator. Default: as for the AWS CLI."""
     profile: Annotated[Optional[str], _Field("profile", _text)]
     """The profile in AWS's configuration files. Default: as for the AWS CLI."""
     ca_file: Annotated[_Path, _Field("ca_file", _path)]
-    """A PEM file with the CA certificates to trust. Default: as for the AWS CLI."""
+    """A PEM file with the CA certificates to trust. Default: as for the AWS CLI, except that
+    REQUESTS_CA_BUNDLE is not read: use AWS_CA_BUNDLE.
+    """
     max_connections: Annotated[Optional[int], _Field("max_connections", lambda n: _count(n, 32))]
     """How many requests may be in flight at once, up to 1024. Default: 128."""
 
@@ -179,7 +183,9 @@ class AcquireOptions(TypedDict, total=False):
     """How many may hold the lock at once, up to 50. Default: 1."""
     once_per: Annotated[_Duration, _Field("once_per_ms", milliseconds)]
     """Makes the lock a job that runs once in this period. Once a run is done, further attempts in
-    that period raise AlreadyDone.
+    that period raise AlreadyDone. Starts belong to one period if they are less than three quarters
+    of it apart, so unaligned timers can run a daily job every 18 hours. Start it at the same time
+    everywhere, or use run_number.
     """
     run_number: Annotated[Union[int, Callable[..., int], None], _Field("once_slot", _count)]
     """Instead of once_per: the job runs once for this number, which must rise from run to run. For

@@ -42,6 +42,7 @@ def dynamodb(table: str, *, session: Any = None, **options: Unpack[DynamodbOptio
     """Returns a store for the locks in a DynamoDB table. Store.create_table() creates that table.
 
     The region and credentials are those that the AWS CLI would use, or those of a boto3 `session`.
+    On EC2, set AWS_REGION: the instance's region is not used.
     """
     defaults = {}
     if session is not None:
@@ -222,7 +223,8 @@ class Store:
         that loop has closed or stays stopped for a second, it runs on a new thread or greenlet.
 
         `skip=True` is for decorators. A call then returns None instead of raising NotAcquired or
-        AlreadyDone, and the default timeout is 0. Any other failure still raises.
+        AlreadyDone, and the default timeout is 0. Any other failure still raises. With Celery's
+        acks_late, give a timeout longer than the lease, or a redelivered task is skipped.
         """
         if callable(name):
             refuse_bare_use(name, sys._getframe(1))
@@ -299,7 +301,8 @@ class Store:
         """Ends a lock that show() or list() has returned, because its holder is dead or must stop.
 
         Raises NotAcquired if the lock has changed since it was read, even by a heartbeat. A holder
-        that is alive learns of the loss at its next heartbeat.
+        that is alive learns of the loss at its next heartbeat, or at its release if it has none, as
+        with fail_closed.
         """
         if not isinstance(shown, LockInfo):
             raise TypeError("break_lock() takes what show() returned, not a name")
