@@ -26,6 +26,7 @@ static enum {
     CTRL_C_NONE,
     CTRL_C_RECEIVED, /* the terminal has sent SIGINT to our group */
     CTRL_C_OWED,     /* the terminal has sent it to the command's group instead */
+    CTRL_C_CAUGHT,   /* the same, and the command has exited rather than died of it */
 } ctrl_c;
 
 bool signal_ends(int signal)
@@ -208,10 +209,10 @@ void events_restore_signals(const struct events *events)
     (void)sigprocmask(SIG_SETMASK, &events->mask_before, NULL);
 }
 
-void events_owe_ctrl_c(void)
+void events_owe_ctrl_c(bool caught)
 {
     if (ctrl_c == CTRL_C_NONE) {
-        ctrl_c = CTRL_C_OWED;
+        ctrl_c = caught ? CTRL_C_CAUGHT : CTRL_C_OWED;
     }
 }
 
@@ -219,7 +220,10 @@ void events_die_of_ctrl_c(void)
 {
     sigset_t set;
 
-    if (ctrl_c != CTRL_C_NONE) {
+    if (ctrl_c == CTRL_C_CAUGHT) {
+        (void)signal(SIGINT, SIG_IGN);
+        (void)kill(0, SIGINT);
+    } else if (ctrl_c != CTRL_C_NONE) {
         (void)kill(ctrl_c == CTRL_C_OWED ? 0 : getpid(), SIGINT);
         (void)sigemptyset(&set);
         (void)sigaddset(&set, SIGINT);

@@ -61,8 +61,9 @@ bool signal_ends(int signal);
 void events_restore_signals(const struct events *events);
 
 /* Records that ^C reached only the command's group. events_die_of_ctrl_c then sends SIGINT to
- * ddblock's own group, which includes the calling script. */
-void events_owe_ctrl_c(void);
+ * ddblock's own group, which includes the calling script. If the command has caught the signal,
+ * ddblock survives it too, so that the caller decides whether to go on, as without a lock. */
+void events_owe_ctrl_c(bool caught);
 
 /* If the user has pressed ^C, kills this process with SIGINT. After events_owe_ctrl_c, the signal
  * goes to our whole group, because bash aborts a script only if bash itself got SIGINT and its

@@ -69,10 +69,10 @@ bool process_entry_signal(const struct process_entry *entry, int signal)
     return allowed;
 }
 
-/* proc(5), /proc/pid/status: ShdPnd is a mask in hexadecimal, whose lowest bit is signal 1. */
-bool process_pending_signals(pid_t pid, sigset_t *ret_pending)
+/* proc(5), /proc/pid/status: ShdPnd and SigIgn are masks in hexadecimal, whose lowest bit is
+ * signal 1. */
+static bool read_signals(pid_t pid, const char *label, sigset_t *ret_set)
 {
-    static const char label[] = "\nShdPnd:";
     char path[PATH_SIZE];
     char text[STATUS_SIZE];
     unsigned long long mask;
@@ -93,13 +93,25 @@ bool process_pending_signals(pid_t pid, sigset_t *ret_pending)
         return false;
     }
     mask = strtoull(line + strlen(label), NULL, 16);
-    (void)sigemptyset(ret_pending);
+    (void)sigemptyset(ret_set);
     for (int signal = 1; signal <= STANDARD_SIGNALS; signal++) {
         if ((mask >> (signal - 1) & 1) != 0) {
-            (void)sigaddset(ret_pending, signal);
+            (void)sigaddset(ret_set, signal);
         }
     }
     return true;
+}
+
+bool process_pending_signals(pid_t pid, sigset_t *ret_pending)
+{
+    return read_signals(pid, "\nShdPnd:", ret_pending);
+}
+
+bool process_ignores_signal(pid_t pid, int signal)
+{
+    sigset_t ignored;
+
+    return read_signals(pid, "\nSigIgn:", &ignored) && sigismember(&ignored, signal) == 1;
 }
 
 /* Calls visit for each entry of the directory whose name is a number. Returns false, with errno, if

@@ -40,6 +40,9 @@ bool process_entry_signal(const struct process_entry *entry, int signal);
  * not say. */
 bool process_pending_signals(pid_t pid, sigset_t *ret_pending);
 
+/* True if the process, which may be a zombie, ignores the signal. False if /proc does not say. */
+bool process_ignores_signal(pid_t pid, int signal);
+
 enum { NEWEST_CHILDREN_MAX = 256 };
 
 /* Lists the newest children of a process, newest first within each of its threads, and returns

@@ -160,6 +160,15 @@ static bool terminal_stopped_group(const struct shared *shared, pid_t child, int
     return WIFSTOPPED(status) && WSTOPSIG(status) != SIGSTOP && getpgid(child) == shared->command;
 }
 
+/* True if the command ignores the signal, and has not just inherited that. */
+static bool chose_to_ignore(const struct shared *shared, int signal)
+{
+    struct sigaction own = {0};
+
+    return sigaction(signal, NULL, &own) == 0 && own.sa_handler != SIG_IGN &&
+           process_ignores_signal(shared->tree.command, signal);
+}
+
 /* Reaps the children that have ended, and tells ddblock. Exits if the whole tree is gone. */
 static void reap(const struct keeper *keeper)
 {
@@ -178,6 +187,10 @@ static void reap(const struct keeper *keeper)
             errno == ECHILD;
         if (info.si_pid == 0) {
             break;
+        }
+        if (info.si_pid == shared->command && !ended && info.si_status == EXIT_SIGNAL + SIGINT) {
+            shared->ignored_tstp = chose_to_ignore(shared, SIGTSTP);
+            shared->ignored_ttou = chose_to_ignore(shared, SIGTTOU);
         }
         shared->tree.reaped++;
         child = waitpid(info.si_pid, &status, WNOHANG | WUNTRACED | WCONTINUED);

@@ -62,6 +62,16 @@ static enum foreground foreground_of(const struct supervisor *supervisor)
     return terminal_is_ours(supervisor->terminal) ? FOREGROUND_DDBLOCK : FOREGROUND_OTHER;
 }
 
+/* True if the command, which has exited with 130, would have had its SIGINT to itself even without
+ * a lock, in a process group of its own. Here it always has such a group, so we recognise these
+ * commands by the signals that they ignore. An interactive shell takes the terminal, and ignores
+ * SIGTSTP and SIGTTOU (bash(1), "Signals"). timeout(1) ignores only the latter, and signals its own
+ * group (coreutils, src/timeout.c), but leaves the terminal and so ^C to its caller. */
+static bool command_keeps_sigint(const struct shared *shared)
+{
+    return shared->ignored_ttou && (shared->ignored_tstp || !shared->witness_notes.ctrl_c);
+}
+
 static void ask_witness(struct supervisor *supervisor)
 {
     struct witness *witness = &supervisor->witness;
@@ -71,6 +81,9 @@ static void ask_witness(struct supervisor *supervisor)
         event->group_interrupted = witness_last_saw(witness, SIGINT) != 0;
         supervisor->child.shared->tree.daemons.from_terminal =
             witness_last_saw(witness, event->end_signal != 0 ? event->end_signal : SIGINT);
+        if (supervisor->child.shared->ignored_ttou) {
+            witness_await_note(witness, SIGINT); /* for command_keeps_sigint */
+        }
         witness_end(witness);
     } else if (event->change == SIGCONT) {
         witness_continue(witness); /* SIGCONT may have gone to the command alone */
@@ -352,8 +365,8 @@ struct run_result supervisor_run(struct supervisor *supervisor, struct keeper_op
     supervise(supervisor);
     witness_end(&supervisor->witness);
     terminal_take_back(terminal, child->pid, true);
-    if (supervisor->rules.ended_by_ctrl_c) {
-        events_owe_ctrl_c();
+    if (supervisor->rules.ended_by_ctrl_c && !command_keeps_sigint(child->shared)) {
+        events_owe_ctrl_c(event->end_signal == 0);
     }
     result = result_of(supervisor);
     *ret_exec_errno = child->shared->exec_errno;

@@ -17,6 +17,9 @@
  * one is a new signal to a command that has survived the hangup. */
 enum { SAME_HANGUP_MS = 10 * 1000 };
 
+/* This is long enough for the witness to get a processor, and bounds the wait if it is stopped. */
+enum { NOTE_MS_MAX = 200, NOTE_POLL_MS = 5 };
+
 /* Notes the signal's time as the birth of a process that starts now. The clock would not do,
  * because /proc gives start times in ticks of 10 ms, and a trap can start a daemon within one. */
 static void note(struct witness_notes *notes, const struct signalfd_siginfo *info)
@@ -63,6 +66,9 @@ static void take_notes(struct witness_notes *notes)
                 notes->births[signal] = UINT64_MAX;
                 if (read(fds[signal].fd, &info, sizeof(info)) < 0) {
                     return;
+                }
+                if (signal == SIGINT && info.ssi_code == SI_KERNEL) {
+                    notes->ctrl_c = true;
                 }
                 note(notes, &info);
             }
@@ -132,6 +138,14 @@ uint64_t witness_last_saw(const struct witness *witness, int signal)
         return 0;
     }
     return sigismember(&pending, signal) == 1 ? UINT64_MAX : witness->notes->births[signal];
+}
+
+void witness_await_note(const struct witness *witness, int signal)
+{
+    for (int ms = 0; ms < NOTE_MS_MAX && witness_last_saw(witness, signal) == UINT64_MAX;
+         ms += NOTE_POLL_MS) {
+        (void)poll(NULL, 0, NOTE_POLL_MS);
+    }
 }
 
 uint64_t witness_recent_hangup(const struct witness_notes *notes)

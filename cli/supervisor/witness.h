@@ -24,6 +24,7 @@ struct witness_notes {
     _Atomic uint64_t births[SIGQUIT + 1]; /* by signal: see witness_last_saw */
     _Atomic uint64_t hangup;              /* the same for the terminal's hangup */
     _Atomic struct instant hangup_at;
+    _Atomic bool ctrl_c; /* a SIGINT came from the terminal */
 };
 
 struct witness {
@@ -43,6 +44,9 @@ bool witness_saw_stop(const struct witness *witness);
  * greater birth (process_entry_birth) started after it. Returns UINT64_MAX if the time is unknown,
  * and 0 if the signal has not come, is another one, or there is no witness. */
 uint64_t witness_last_saw(const struct witness *witness, int signal);
+
+/* If the group has just had the signal, gives the witness a moment to note it. */
+void witness_await_note(const struct witness *witness, int signal);
 
 /* Like witness_last_saw for the terminal's hangup, but returns UINT64_MAX unless it is recent. */
 uint64_t witness_recent_hangup(const struct witness_notes *notes);

@@ -70,9 +70,9 @@ static void check(struct run *run)
             "a known daemon is left alone");
     if (world->over) {
         require(run,
-                (run->had_ctrl_c && world->event.end_signal == SIGINT) ||
+                (run->had_ctrl_c && world->event.status == 128 + SIGINT) ||
                     strstr(buffer_string(&world->trace), "INT caller") == NULL,
-                "the caller gets SIGINT only if the command died of ^C");
+                "the caller gets SIGINT only if the command ended with 130 after ^C");
         require(run, !is_in_tree(run, COMMAND) && !(run->must_wait && members_live(run)),
                 "the lock is released only when the tree is gone");
         return;

@@ -391,7 +391,8 @@ TEST(the_lock_waits_for_the_group_of_a_command_that_catches_ctrl_c_and_fails)
     world_exit(at(&w, 200), 130);
     world_end_rest(at(&w, 300));
     EXPECT(&w, "200 TERM others\n"
-               "300 release: stopped, 130\n");
+               "300 release: stopped, 130\n"
+               "300 INT caller\n");
 
     START(&w, .terminal = true);
     world_interrupt_group(at(&w, 100));
@@ -414,5 +415,6 @@ TEST(a_command_that_succeeds_or_leaves_its_group_empty_has_dealt_with_ctrl_c)
     world_interrupt_group(at(&w, 100));
     world_end_worker(&w);
     world_exit(at(&w, 200), 130);
-    EXPECT(&w, "200 release: stopped, 130\n");
+    EXPECT(&w, "200 release: stopped, 130\n"
+               "200 INT caller\n");
 }

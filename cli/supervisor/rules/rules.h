@@ -109,7 +109,7 @@ struct rules {
     struct instant ending_since; /* when the tree was first asked or expected to end */
     struct instant grace_ends;   /* when SIGKILL follows a crash, failure or repeated signal */
     bool told_waiting;
-    bool ended_by_ctrl_c; /* ^C killed the command, but did not reach ddblock's caller */
+    bool ended_by_ctrl_c; /* ^C ended the command, but did not reach ddblock's caller */
     struct arrival {
         struct instant first_at;
         /* The latest arrival. INSTANT_NEVER if there was none, or if it was a duplicate. */

@@ -208,8 +208,7 @@ void rules_follow_end(const struct rules_context *context)
     bool unasked = signal != 0 ? signal != obeyed : !asked_to_end;
     bool obeyed_ctrl_c = had_ctrl_c(context) && event->status == EXIT_SIGNAL + SIGINT;
 
-    /* bash ends a script only if its command has died of SIGINT (bash(1), "Signals"). */
-    context->rules->ended_by_ctrl_c = obeyed_ctrl_c && signal == SIGINT;
+    context->rules->ended_by_ctrl_c = obeyed_ctrl_c;
     if (signal != 0 || asked_to_end || obeyed_ctrl_c) {
         rules_note_end(context->rules, RUN_INTERRUPTED);
     }
