@@ -35,7 +35,7 @@ const MOVED = { oldDead: true, fronts: ["new"] };
 const FIRST_DEAD = { nameServers: 2, firstNameServerDead: true };
 const NO_NAMES = { failedLookups: Infinity };
 
-/* These three prepare a source of credentials, and return its variables. */
+/* These prepare a source of credentials, and return its variables. */
 function staticKeys()
 {
     return { AWS_ACCESS_KEY_ID: "test", AWS_SECRET_ACCESS_KEY: "test" };
@@ -47,16 +47,21 @@ function webIdentity(home)
     return { AWS_ROLE_ARN: "arn:aws:iam::111122223333:role/job", AWS_WEB_IDENTITY_TOKEN_FILE: `${home}/token` };
 }
 
-function expiredLogin(home)
+function login(home, network, leftMs = -1000)
 {
     fs.mkdirSync(`${home}/.aws/sso/cache`, { recursive: true });
     fs.writeFileSync(`${home}/.aws/config`, "[default]\nsso_session = s\nsso_account_id = 111122223333\nsso_role_name = job\n" +
         "[sso-session s]\nsso_region = us-east-1\nsso_start_url = https://keys.example.test\n");
     fs.writeFileSync(`${home}/.aws/sso/cache/${crypto.createHash("sha1").update("s").digest("hex")}.json`, JSON.stringify({
-        accessToken: "old", expiresAt: "2020-01-01T00:00:00Z", refreshToken: "test",
+        accessToken: "old", expiresAt: new Date(Date.now() + leftMs).toISOString(), refreshToken: "test",
         clientId: "test", clientSecret: "test", registrationExpiresAt: "2100-01-01T00:00:00Z"
     }));
     return {};
+}
+
+function loginWithStalledRenewal(home, network)
+{
+    return { ...login(home, network, 3 * 60 * 1000), AWS_ENDPOINT_URL_SSO_OIDC: network.urlOf("old") };
 }
 
 /* The outage that docs/concepts.md promises for a job, less the time that this test needs to notice a heartbeat and to
@@ -117,7 +122,8 @@ const CONDITIONS = {
     "STS with a dead first name server": { keys: webIdentity, faults: FIRST_DEAD },
     "STS with a twentieth of a processor": { keys: webIdentity, starved: true },
     "STS cannot be reached": { keys: webIdentity, command: `list --table ${TABLE}`, faults: { down: true }, status: 69, says: /cannot reach https:..keys/ },
-    "SSO with a dead first name server": { keys: expiredLogin, faults: FIRST_DEAD }
+    "SSO with a dead first name server": { keys: login, faults: FIRST_DEAD },
+    "a valid SSO login whose renewal stalls": { keys: loginWithStalledRenewal, flags: "--no-wait", faults: { fronts: ["new"], oldDead: true } }
 };
 
 async function starve(child)
@@ -136,7 +142,7 @@ async function play(network, condition)
     const { command = `run --table ${TABLE} ${flags} ${crypto.randomUUID()} -- cat` } = condition;
 
     await network.open(condition.faults ?? {});
-    const child = network.start([DDBLOCK, ...command.split(" ")], { ...ENV, ...keys(network.directory) });
+    const child = network.start([DDBLOCK, ...command.split(" ")], { ...ENV, ...keys(network.directory, network) });
 
     if (later)
     {

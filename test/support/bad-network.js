@@ -139,6 +139,11 @@ class BadNetwork
         this.#note(JSON.stringify({ connections, ...faults }));
     }
 
+    urlOf(front)
+    {
+        return `https://${this.#fronts[front].address}:${this.#port}`;
+    }
+
     /* Starts a program in this network, as start() of tap.js does. */
     start(words, env)
     {

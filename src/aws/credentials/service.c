@@ -153,7 +153,8 @@ enum http_result aws_service_call(const struct aws_settings *settings,
                                   struct http_fetched *ret_reply, struct buffer *body,
                                   ddblock_error *error)
 {
-    struct retries retries = {AWS_SERVICE_TRIES, use, RETRY_CONNECT_TIMEOUT_MS};
+    int tries = use == AWS_SERVICE_OPTIONAL ? 1 : AWS_SERVICE_TRIES;
+    struct retries retries = {tries, use, RETRY_CONNECT_TIMEOUT_MS};
     struct http_fetch first = *request;
 
     first.connect_timeout_ms = CONNECT_TIMEOUT_MS;

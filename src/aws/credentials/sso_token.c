@@ -25,6 +25,7 @@ enum {
     PATH_SIZE = 4096 + 1,       /* PATH_MAX + 1, so that a truncated path cannot be opened */
     SHA1_SIZE = 20,
     RENEW_BEFORE_MS = 5 * 60 * 1000, /* as the JavaScript SDK does */
+    USABLE_MS = 15 * 1000,           /* a token with this much left outlasts a failed renewal */
     /* If our renewal is refused, another process may just have renewed the token. Wait up to a
      * second in all for it to write the file. */
     READ_AGAIN_MS = 200,
@@ -175,7 +176,8 @@ static bool renew_text(const struct cache *cache, struct bytes reply, struct buf
  * exchange. Returns false if there is no new token. error is then set, unless the service has
  * refused the refresh token. */
 static bool fetch_token(const struct lookup *lookup, const struct sso_login *login,
-                        struct bytes body, struct buffer *reply, ddblock_error *error)
+                        enum aws_service_use use, struct bytes body, struct buffer *reply,
+                        ddblock_error *error)
 {
     static const char *const headers[] = {"Content-Type: application/json", NULL};
     struct url url;
@@ -190,8 +192,7 @@ static bool fetch_token(const struct lookup *lookup, const struct sso_login *log
     };
 
     if (aws_service_find_url(lookup, ENDPOINT_SSO_OIDC, login->region, &url, error) == DDBLOCK_OK &&
-        aws_service_call(lookup->settings, &request, AWS_SERVICE_SINGLE_USE, &fetched, reply,
-                         error) == HTTP_REPLIED &&
+        aws_service_call(lookup->settings, &request, use, &fetched, reply, error) == HTTP_REPLIED &&
         aws_service_refusal(fetched.status, reply) == DDBLOCK_UNAVAILABLE) {
         (void)status_set(error, DDBLOCK_UNAVAILABLE, "HTTP status %d", fetched.status);
     }
@@ -233,6 +234,8 @@ static void read_again(struct cache *cache, const struct lookup *lookup,
 static void renew(struct cache *cache, const struct lookup *lookup, const struct sso_login *login,
                   ddblock_error *error)
 {
+    enum aws_service_use use =
+        left_ms(cache, "expiresAt") > USABLE_MS ? AWS_SERVICE_OPTIONAL : AWS_SERVICE_SINGLE_USE;
     struct buffer body;
     struct buffer reply;
     struct buffer text;
@@ -241,7 +244,7 @@ static void renew(struct cache *cache, const struct lookup *lookup, const struct
     buffer_init(&reply, CACHE_SIZE_MAX);
     buffer_init(&text, CACHE_SIZE_MAX);
     if (build_body(cache, &body) && left_ms(cache, "registrationExpiresAt") > 0) {
-        if (!fetch_token(lookup, login, buffer_bytes(&body), &reply, error)) {
+        if (!fetch_token(lookup, login, use, buffer_bytes(&body), &reply, error)) {
             if (error->status == DDBLOCK_OK) {
                 read_again(cache, lookup, login);
             }
