@@ -204,6 +204,7 @@ struct machine {
     bool giving_back;      /* the release cleans up after an acquisition that was given up */
     bool origin_in_doubt;  /* that acquisition does not know whether its take-over was applied */
     ddblock_status result; /* the result of that acquisition */
+    bool may_stay_held;    /* the store has not confirmed the release of a fail-closed lock */
     uint32_t sweeps;       /* deletes sent so far; the delay between them grows */
 
     uint64_t moves; /* a bit for each row of states.c that was used; for tests and debugging */

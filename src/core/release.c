@@ -48,6 +48,7 @@ static void finish(const struct step *step, ddblock_status status)
     step->effects->notice = machine->giving_back ? NOTICE_NOT_ACQUIRED : NOTICE_RELEASED;
     step->effects->status = machine->giving_back ? machine->result : status;
     if (is_closed(machine) && !answered) {
+        machine->may_stay_held = true;
         machine->ghosts_until = instant_add(step->event->now, pace_ghost_life(&machine->config));
     }
     if (is_closed(machine) && instant_before(step->event->now, machine->ghosts_until)) {

@@ -285,3 +285,12 @@ run_is_reported() {
     run -0 ddblock run "$LOCK" -- true
     [[ $output == *'a write to the lock failed and is retried: '* ]]
 }
+
+@test "a cancelled fail-closed acquisition says that the lock may stay held, even with --quiet" {
+    proxy on '*' 1+ stall
+    start_ddblock --quiet --fail-closed "$LOCK" -- true
+    wait_until faults_are 1
+    kill -TERM "$pid"
+    expect_end 143 "$pid"
+    err_has 'if it stays held, free it with "ddblock break"'
+}

@@ -120,3 +120,14 @@ scenario("a failed release does not invite repeating the work", { stores: ["tabl
 
         assert.match(message, language === "C++" ? /only the release failed/ : /the work has run/);
     });
+
+scenario("a failed fail-closed acquisition says if the lock may have stayed held", { stores: ["table"] }, async (stage, language) =>
+{
+    let requests = 0;
+    const proxy = await stage.through((operation, parameters, send) =>
+        (requests++ === 0 ? send(parameters).then(() => null) : errorReply("AccessDeniedException")));
+    const options = { ...proxy, wait: 0, fail_closed: 1, lease: undefined, heartbeat: undefined, poll: undefined };
+
+    assert.match(await stage.start(language, options).refused("DENIED"), /if it stays held.*ddblock break/);
+    assert.doesNotMatch(await stage.start(language, options).refused("DENIED"), /stays held/);
+});

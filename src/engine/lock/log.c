@@ -31,6 +31,19 @@ static void log_fallen_token(const struct lock_task *task, const char *name)
     }
 }
 
+/* Programs rarely show the message of a cancelled or busy acquisition. So if that message says that
+ * the lock may stay held, it is logged as a warning. */
+static void log_not_acquired(const struct lock_task *task, const char *name,
+                             const ddblock_error *cause)
+{
+    bool hazard = task->machine.may_stay_held &&
+                  (cause->status == DDBLOCK_CANCELLED || cause->status == DDBLOCK_NOT_ACQUIRED);
+
+    engine_log(task->lock->engine, hazard ? DDBLOCK_LOG_WARNING : DDBLOCK_LOG_INFO,
+               hazard ? LOG_TOPIC_HAZARD : LOG_TOPIC_TROUBLE, "%s: not acquired: %s", name,
+               cause->message);
+}
+
 void lock_log_notice(const struct lock_task *task, const struct effects *effects,
                      const ddblock_error *cause)
 {
@@ -51,8 +64,7 @@ void lock_log_notice(const struct lock_task *task, const struct effects *effects
         }
         break;
     case NOTICE_NOT_ACQUIRED:
-        engine_log(engine, DDBLOCK_LOG_INFO, LOG_TOPIC_TROUBLE, "%s: not acquired: %s", name,
-                   cause->message);
+        log_not_acquired(task, name, cause);
         break;
     case NOTICE_AT_RISK:
         engine_log(engine, DDBLOCK_LOG_WARNING, LOG_TOPIC_TROUBLE, "%s: at risk: %s", name,

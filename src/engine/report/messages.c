@@ -165,6 +165,18 @@ static void add_failure(ddblock_error *error, const char *failure)
                      failure);
 }
 
+/* Adds that a failed acquisition may have left its lock held. A long cause is cut to make space. */
+static void add_may_stay_held(ddblock_error *error)
+{
+    static const char warning[] = "; a request without a reply may have acquired this fail-closed "
+                                  "lock: if it stays held, free it with \"ddblock break\"";
+    ddblock_error cause = *error;
+
+    cause.message[sizeof(cause.message) - sizeof(warning)] = '\0';
+    text_trim_utf8(cause.message);
+    (void)status_set(error, cause.status, "%s%s", cause.message, warning);
+}
+
 /* Explains a failure of the store. Even if every request succeeds, an acquisition fails when the
  * replies take longer than the lease. */
 static void explain_failure(ddblock_error *error, ddblock_status status,
@@ -233,6 +245,9 @@ void explain_not_acquired(ddblock_error *error, ddblock_status status,
     default:
         explain_failure(error, status, machine, failure);
         break;
+    }
+    if (machine->may_stay_held) {
+        add_may_stay_held(error);
     }
 }
 
