@@ -75,6 +75,11 @@ bool scheduled_awaits_take_over(ddblock_lock *lock)
     return lock_awaits_take_over(lock);
 }
 
+bool scheduled_saw_renewal(ddblock_lock *lock)
+{
+    return lock_saw_renewal(lock);
+}
+
 struct job_schedule scheduled_found(ddblock_lock *lock)
 {
     return lock_job_found(lock);

@@ -18,6 +18,9 @@ ddblock_status scheduled_group_start(ddblock_client *client, const ddblock_id *i
 /* True if the acquisition's timeout has passed, but it waits on to take over from a dead holder. */
 bool scheduled_awaits_take_over(ddblock_lock *lock);
 
+/* True if the acquisition has seen a heartbeat of the holder that it waits for. */
+bool scheduled_saw_renewal(ddblock_lock *lock);
+
 /* Returns the schedule that was stored in the job's item before this run wrote its own. */
 struct job_schedule scheduled_found(ddblock_lock *lock);
 

@@ -162,6 +162,9 @@ char *waiting_dead_text(char *target, size_t size, ddblock_lock *lock, const cha
         holder.acquired_time_unix_ms < 0) {
         return target;
     }
+    if (take_over_ms > 0 && scheduled_saw_renewal(lock)) {
+        return target; /* that was less than a lease ago, whatever the holder's clock says */
+    }
     if (take_over_ms > 0) {
         (void)snprintf(when, sizeof(when), "in %s", duration_text(left, take_over_ms));
     }

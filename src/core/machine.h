@@ -164,6 +164,7 @@ struct machine {
     uint8_t dead_slot;   /* a slot that we may soon take over, as its holder looks dead; 0: none */
     bool long_dead;      /* that holder has been silent for two leases */
     uint8_t silent_slot; /* a slot whose holder looks dead, however long its lease is; 0: none */
+    uint64_t renewed_slots; /* bit N: this acquisition has seen slot N change; only for messages */
 
     struct queue_place queue;
 
@@ -326,6 +327,9 @@ struct duration pace_margin(const struct machine_config *config);
 
 /* True if the holder's lease has ended, judging by the time in the item and our wall clock. */
 bool pace_looks_dead(const struct record *record, int64_t wall_ms);
+
+/* True if this acquisition has seen a heartbeat or a new holder in the slot. */
+bool wait_saw_renewal(const struct machine *machine, uint8_t slot);
 
 const char *machine_state_name(enum machine_state state);
 

@@ -216,6 +216,22 @@ static struct instant attempt_end(const struct step *step, struct duration lease
                                      : end;
 }
 
+static_assert(DDBLOCK_LIMIT_MAX < 64, "renewed_slots has a bit for each slot");
+
+bool wait_saw_renewal(const struct machine *machine, uint8_t slot)
+{
+    return (machine->renewed_slots >> slot & 1) != 0;
+}
+
+/* True if this acquisition has itself seen the version of the item that it is timing. A change
+ * since an earlier acquisition's observation may have happened long ago. */
+static bool observation_is_own(const struct machine *machine)
+{
+    return machine->observing || machine->dead_slot == machine->slot ||
+           (machine->observation.token != 0 &&
+            !instant_before(machine->observation.since, machine->began));
+}
+
 /* Handles a fail-open lock that somebody else holds. We cannot know how old this version of the
  * item is, so we time its lease from when it was first received, possibly by an earlier
  * acquisition. The holder counts from when it sent that version, which was earlier, so the holder's
@@ -236,6 +252,7 @@ static void observe_holder(const struct step *step)
     /* A new guid means a new lease, so restart the timer. The same guid never means a new lease: a
      * holder that sends a guid again still counts from when it first sent that guid. */
     if (!same) {
+        machine->renewed_slots |= (uint64_t)observation_is_own(machine) << machine->slot;
         machine->observation = (struct observation){machine->seen.guid, machine->seen.token, now};
     }
     if (!same || !machine->observing || instant_is_never(machine->take_over_at)) {

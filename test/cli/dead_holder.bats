@@ -36,7 +36,7 @@ put_lock() {
         -H 'Content-Type: application/x-amz-json-1.0' \
         -H 'Authorization: AWS4-HMAC-SHA256 Credential=test/20260101/us-east-1/dynamodb/aws4_request, SignedHeaders=host, Signature=0' \
         -d '{"TableName":"'"$TABLE"'","Item":{"id":{"S":"'"$LOCK"'"},"owner":{"S":"alice"},
-            "fencingToken":{"N":"'"${3:-7}"'"},"guid":{"B":"AAECAwQFBgcICQoLDA0ODw=="},"leaseDurationMs":{"N":"'"$1"'"},
+            "fencingToken":{"N":"'"${3:-7}"'"},"guid":{"B":"'"${GUID:-AAECAwQFBgcICQoLDA0ODw==}"'"},"leaseDurationMs":{"N":"'"$1"'"},
             "lockAcquiredTimeUnixMs":{"N":"'"$2"'"}}}' >/dev/null
 }
 
@@ -123,6 +123,23 @@ end_waiters() {
     done
     start_ddblock -n --quiet --limit 3 --lease 1h "$LOCK" -- true
     end_waiters "$pid" "$BATS_TEST_TMPDIR/err"
+}
+
+@test "a holder whose heartbeat was seen is not called dead, whatever its clock says" {
+    local options beats=1000
+    for options in '--quiet --no-wait' '--quiet --wait 1s' '--quiet --no-wait --limit 2' '--wait 4s'; do
+        put_lock 50000 1000
+        LOCK=$LOCK/2 put_lock 50000 1000
+        # shellcheck disable=SC2086 # several words
+        start_ddblock $options "$LOCK" -- true
+        until is_dead "$pid"; do
+            GUID=$((beats++)) put_lock 50000 1000
+            GUID=$beats LOCK=$LOCK/2 put_lock 50000 1000
+            sleep 0.2
+        done
+        expect_end 75 "$pid"
+        run ! err_has 'probably dead'
+    done
 }
 
 @test "a scheduled start does not blame its job for a dead holder" {

@@ -243,6 +243,21 @@ bool lock_awaits_take_over(const struct ddblock_lock *lock)
     return awaits;
 }
 
+bool lock_saw_renewal(const struct ddblock_lock *lock)
+{
+    bool saw = false;
+
+    if (enter(lock)) {
+        const struct lock_task *task = contended(lock);
+        const struct machine *machine = &task->machine;
+
+        saw = wait_saw_renewal(machine, machine->awaiting_take_over ? machine->dead_slot
+                                                                    : task->holder_slot);
+        leave(lock);
+    }
+    return saw;
+}
+
 int ddblock_lock_ahead(ddblock_lock *lock)
 {
     int place = 0;

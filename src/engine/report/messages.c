@@ -144,7 +144,8 @@ static void add_dead_holder(ddblock_error *error, const struct machine *machine)
     const ddblock_error seen = *error;
 
     if (option[0] != '\0' && machine->observing && !machine->awaiting_take_over &&
-        machine->token == 0 && machine->silent_slot != 0) {
+        machine->token == 0 && machine->silent_slot != 0 &&
+        !wait_saw_renewal(machine, machine->silent_slot)) {
         const char *who = machine->silent_slot == machine->seen_slot ? "the" : "another";
 
         (void)status_set(error, seen.status,
