@@ -14,15 +14,20 @@
 #include "output/message.h"
 #include "values/least.h"
 
+/* The pause after the first save of the sightings. */
+enum { SAVE_PAUSE_MS_FIRST = 500 };
+
 /* One wait, for all locks of a command. */
 struct wait {
     struct lock_session *session;
     struct acquisition *locks;
+    size_t count;
     ddblock_group *group;
     struct instant started;
     enum scheduled_verdict verdict;
     struct waiting waiting; /* for the current lock */
     bool warned;            /* we have warned that the store is not answering for this lock */
+    int64_t save_ms;        /* the sightings are not saved again before waiting_ms reaches this */
 };
 
 void acquisition_init(struct acquisition *acquisition, struct lock_session *session,
@@ -67,14 +72,14 @@ static bool may_start(struct wait *wait, int *ret_status)
 }
 
 /* Asks the library for the locks. */
-static ddblock_status start(struct wait *wait, size_t count, ddblock_error *error)
+static ddblock_status start(struct wait *wait, ddblock_error *error)
 {
     const struct lock_session *session = wait->session;
     ddblock_acquire_options options = lock_options_acquire(session->lock_options);
     const struct scheduled_run *run = &session->lock_options->scheduled;
     ddblock_id ids[DDBLOCK_GROUP_MAX];
 
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < wait->count; i++) {
         ids[i] = location_id(wait->locks[i].location);
         wait->locks[i].had_sighting = sightings_load(session, wait->locks[i].location);
     }
@@ -83,7 +88,7 @@ static ddblock_status start(struct wait *wait, size_t count, ddblock_error *erro
     if (options.once_at_unix_ms == 0) {
         options.once_at_unix_ms = session->begun_unix_ms;
     }
-    return scheduled_group_start(session->client, ids, count, &options, &run->schedule,
+    return scheduled_group_start(session->client, ids, wait->count, &options, &run->schedule,
                                  run->alarm_ms, &wait->group, error);
 }
 
@@ -100,6 +105,29 @@ static void warn_if_unanswered(struct wait *wait, const struct acquisition *acqu
                   cause.message);
         wait->warned = true;
     }
+}
+
+/* Saves the sightings while the holder looks dead, because a scheduler may kill this start before
+ * it can take over. Other slots and locks are read a little later, so it saves again at doubling
+ * intervals. Returns the time until it should be called again. */
+static int64_t save_sightings(struct wait *wait, const struct acquisition *current)
+{
+    int64_t waited_ms = waiting_ms(&wait->waiting);
+    char dead[DEAD_TEXT_SIZE];
+
+    if (!scheduled_awaits_take_over(current->lock) &&
+        waiting_dead_text(dead, sizeof(dead), current->lock, "")[0] == '\0') {
+        return INT64_MAX;
+    }
+    if (waited_ms >= wait->save_ms) {
+        for (size_t i = 0; i < wait->count; i++) {
+            if (&wait->locks[i] == current || wait->locks[i].lock == NULL) {
+                sightings_update(wait->session, wait->locks[i].location, false, false);
+            }
+        }
+        wait->save_ms = 2 * waited_ms + SAVE_PAUSE_MS_FIRST;
+    }
+    return wait->save_ms - waited_ms;
 }
 
 /* Returns the group's status while the group is still acquiring this lock. Once it has gone on to
@@ -131,11 +159,14 @@ static bool wait_for_lock(struct wait *wait, struct acquisition *acquisition, in
 
     while (!(cancelled = lock_session_is_cancelled(wait->session, &signal)) &&
            (status = check_group(wait, acquisition, &error)) == DDBLOCK_PENDING) {
+        int64_t save_in_ms = save_sightings(wait, acquisition);
+
         warn_if_unanswered(wait, acquisition);
         waiting_show(waiting, acquisition->lock);
         events_wait_fd(&wait->session->events, ddblock_group_fd(wait->group),
-                       wait->session->wait_file != NULL ? WAIT_FILE_CHECK_MS
-                                                        : waiting_idle_ms(waiting));
+                       wait->session->wait_file != NULL
+                           ? WAIT_FILE_CHECK_MS
+                           : least(waiting_idle_ms(waiting), save_in_ms));
     }
     waiting_clear(waiting);
     if (cancelled) {
@@ -168,6 +199,7 @@ static void reset(struct wait *wait)
         waiting_for_all(&wait->waiting, options->acquire.limit);
     }
     wait->warned = false;
+    wait->save_ms = 0;
 }
 
 /* After a failed wait, releases every lock that is not in held: the one that failed, and any that
@@ -191,7 +223,8 @@ static void release_rest(struct acquisition *locks, size_t count, ddblock_lock *
 bool acquisition_wait_all(struct acquisition *locks, size_t count, struct acquisition *ret_order[],
                           int *ret_status)
 {
-    struct wait wait = {.session = locks->session, .locks = locks, .started = clock_now()};
+    struct wait wait = {
+        .session = locks->session, .locks = locks, .count = count, .started = clock_now()};
     ddblock_lock *handles[DDBLOCK_GROUP_MAX];
     size_t held = 0;
     ddblock_error error = {0};
@@ -204,7 +237,7 @@ bool acquisition_wait_all(struct acquisition *locks, size_t count, struct acquis
         return false;
     }
     waiting_begin(&wait.waiting);
-    if (start(&wait, count, &error) != DDBLOCK_OK) {
+    if (start(&wait, &error) != DDBLOCK_OK) {
         *ret_status = fail_with(&error);
         return false;
     }

@@ -161,6 +161,36 @@ end_waiters() {
     [ "$(wc -l <"$SIGHTINGS")" -eq 1 ]
 }
 
+has_sightings() {
+    [ -e "$SIGHTINGS" ] && [ "$(wc -l <"$SIGHTINGS")" -eq "$1" ]
+}
+
+# kill_waiter COUNT OPTION…: kills a run once it has saved so many sightings.
+kill_waiter() {
+    start_ddblock "${@:2}" "$LOCK" -- true
+    wait_until has_sightings "$1"
+    kill -KILL "$pid"
+    expect_end 137 "$pid"
+}
+
+@test "a start that is killed keeps what it has seen, and the next takes over after a whole lease" {
+    local began=$SECONDS
+    put_lock 14000 0
+    kill_waiter 1 --no-wait
+    sleep 10
+    takes_at_most 12 run -0 ddblock run -n "$LOCK" -- true
+    assert_promise [ $((SECONDS - began)) -ge 14 ]
+}
+
+@test "so does one that has a long --wait, several slots or several locks" {
+    put_lock 3600000 0
+    LOCK=$LOCK/2 put_lock 3600000 0
+    LOCK="$LOCK, 2" put_lock 3600000 0
+    kill_waiter 1 --wait 2h
+    kill_waiter 2 --no-wait --lease 1h --limit 2
+    kill_waiter 3 --no-wait --lease 1h --also "$LOCK, 2"
+}
+
 @test "many jobs can write their memory at the same time" {
     local i waiters=()
     for i in {1..8}; do

@@ -5,7 +5,7 @@
 #include "sim/world.h"
 
 /* A change to the protocol or the simulator changes this number; the failure shows the new one. */
-#define DIGEST UINT64_C(0x8d9b0bcdc1cf1966)
+#define DIGEST UINT64_C(0x9e1a878c83402142)
 
 enum { SEEDS = 200 };
 

@@ -59,6 +59,13 @@ static void follow_slot(struct lock_task *task)
     }
 }
 
+/* The process may be killed during such a wait, so it must be able to export the sighting early. */
+static bool waits_for_dead_holder(const struct machine *machine)
+{
+    return machine->state == STATE_WAITING &&
+           (machine->awaiting_take_over || machine->silent_slot == machine->slot);
+}
+
 void sightings_after_step(struct lock_task *task, enum notice notice, struct instant now)
 {
     struct sightings *sightings = &task->lock->engine->sightings;
@@ -68,7 +75,7 @@ void sightings_after_step(struct lock_task *task, enum notice notice, struct ins
     if (machine->params.slots > 1) {
         follow_slot(task);
     }
-    if (notice == NOTICE_NOT_ACQUIRED && machine->observing) {
+    if ((notice == NOTICE_NOT_ACQUIRED && machine->observing) || waits_for_dead_holder(machine)) {
         keep_observation(task);
     } else if (notice == NOTICE_ACQUIRED) {
         unwatch_acquired(task);
