@@ -66,6 +66,7 @@ struct request {
     struct instant send_by;       /* set by the loop: the request is not sent after this */
     struct instant give_up_at;    /* without a reply by then the outcome is IN_DOUBT */
     struct instant patient_until; /* replaces give_up_at if connecting is slow; zero: it does not */
+    struct instant search_until;  /* ends a search for a better connection; zero: no such limit */
     bool unattended; /* no heartbeats will follow, so the lock must last for its lease even if this
                         process dies */
     bool data;       /* ACQUIRE, TAKE_OVER, RENEW: writes the program's data as well */

@@ -82,6 +82,19 @@ static struct instant patient_until(const struct step *step, enum request_kind k
     return duration_to_ms(instant_until(now, end)) / 2 >= PATIENT_MS ? until : (struct instant){0};
 }
 
+/* Returns the value for request.search_until. A search leaves a quarter of a heartbeat's time for
+ * the old connection. Holders stop their work soon after the lock is at risk, so the time ends
+ * then, just after the retry that hold.c schedules for that moment. */
+static struct instant search_until(const struct step *step, struct instant give_up_at)
+{
+    struct instant now = step->event->now;
+    struct instant last_try = instant_add(hold_risk_at(step->machine),
+                                          duration_from_ms(step->machine->config.lease_ms / 50));
+    struct instant end = instant_before(now, last_try) ? last_try : give_up_at;
+
+    return instant_add(now, duration_scale(instant_until(now, end), 3, 4));
+}
+
 /* Returns the value for request.waiter_limit, which asks the backend to wake this waiter early. It
  * is 0 if the machine will not wait after a refusal. It is also 0 for a fail-closed acquisition
  * that counts attempts, because its attempts must be acquire_period apart. */
@@ -243,6 +256,7 @@ void send_renew(const struct step *step)
     struct request *request = send(step, REQUEST_RENEW, STATE_RENEWING);
 
     request->give_up_at = renewal_until(step);
+    request->search_until = search_until(step, request->give_up_at);
     /* The condition needs the token as well as the guid, because a ghost ACQUIRE can bring one of
      * our guids back after somebody else has held the lock. */
     request->observed_token = machine->token;

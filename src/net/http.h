@@ -22,6 +22,9 @@ struct http_request {
     /* If earlier requests could not connect in time, this one may take until then, even if that is
      * after give_up_at, and use most of that time to connect. Zero: it may not. */
     struct instant patient_until;
+    /* If this request looks for a better connection or address than the client has, it stops then,
+     * and uses what the client has. Zero: there is no such limit. */
+    struct instant search_until;
     const char *url;       /* the origin to send to; NULL: the client's own */
     size_t reply_size_max; /* 0: HTTP_BODY_SIZE_MAX */
     bool may_lag;          /* not urgent: the client may report the reply a few ms late */

@@ -20,6 +20,7 @@
 #include "base/waker.h"
 #include "net/http_curl_common.h"
 #include "net/http_curl_old.h"
+#include "net/http_curl_route.h"
 #include "net/http_curl_transfer.h"
 
 enum {
@@ -222,16 +223,18 @@ static void expire(struct client *client)
     }
 }
 
-/* Handles a transfer that libcurl has finished. A request that found its connection dead was not
- * sent, and is retried on a new connection. */
+/* Handles a transfer that libcurl has finished. A request that was not sent, for example because
+ * it found its connection dead, may be tried again in another way. */
 static void end_or_repeat(struct client *client, struct transfer *transfer, CURLcode code)
 {
-    if (!transfer->stale) {
+    bool again = route_find_another(transfer, code);
+
+    if (!again) {
         transfer_finish(transfer, code);
     }
     (void)curl_multi_remove_handle(client->multi, transfer->easy);
-    if (transfer->stale) {
-        if (transfer_refresh(transfer) &&
+    if (again) {
+        if (route_prepare(transfer) &&
             curl_multi_add_handle(client->multi, transfer->easy) == CURLM_OK) {
             return;
         }

@@ -18,11 +18,39 @@ enum {
     PROBE_PAUSE_MS_MAX = 8000,
 };
 
+static long ms_until(struct instant now, struct instant end)
+{
+    return (long)duration_to_ms(instant_until(now, end));
+}
+
+/* libcurl takes a timeout of 0 as five minutes:
+ * https://curl.se/libcurl/c/CURLOPT_CONNECTTIMEOUT_MS.html. */
+static void limit_connecting(struct http_plan *plan, long timeout_ms)
+{
+    if (timeout_ms < plan->connect_timeout_ms) {
+        plan->connect_timeout_ms = timeout_ms > 0 ? timeout_ms : 1;
+    }
+}
+
+static void begin_probe(struct http_health *health, struct http_plan *plan,
+                        const struct http_request *request, struct instant now)
+{
+    health->probe_at = plan->give_up_at;
+    if (health->probe_pause_ms == 0) {
+        health->probe_pause_ms = PROBE_PAUSE_MS_FIRST;
+    } else if (health->probe_pause_ms < PROBE_PAUSE_MS_MAX) {
+        health->probe_pause_ms *= 2;
+    }
+    if (request->search_until.ns != 0) {
+        limit_connecting(plan, ms_until(now, request->search_until));
+    }
+}
+
 struct http_plan http_health_plan(struct http_health *health, const struct http_request *request,
                                   struct instant now)
 {
     bool failing = health->failures >= FAILING_FROM;
-    int64_t patient_ms = duration_to_ms(instant_until(now, request->patient_until)) - REPLY_MS;
+    long patient_ms = ms_until(now, request->patient_until) - REPLY_MS;
     struct http_plan plan = {
         .give_up_at = request->give_up_at,
         .connect_timeout_ms = CONNECT_TIMEOUT_MS,
@@ -37,20 +65,49 @@ struct http_plan http_health_plan(struct http_health *health, const struct http_
         plan.address_age_s = 0;
     }
     if (failing && health->unconnected && patient_ms > CONNECT_TIMEOUT_MS) {
-        plan.connect_timeout_ms = (long)patient_ms;
+        plan.connect_timeout_ms = patient_ms;
         if (instant_before(plan.give_up_at, request->patient_until)) {
             plan.give_up_at = request->patient_until;
         }
     }
     if (plan.probe) {
-        health->probe_at = plan.give_up_at;
-        if (health->probe_pause_ms == 0) {
-            health->probe_pause_ms = PROBE_PAUSE_MS_FIRST;
-        } else if (health->probe_pause_ms < PROBE_PAUSE_MS_MAX) {
-            health->probe_pause_ms *= 2;
-        }
+        begin_probe(health, &plan, request, now);
     }
     return plan;
+}
+
+static void pause_probes(struct http_health *health, struct instant now)
+{
+    int64_t pause_ms = health->probe_pause_ms > 0 ? health->probe_pause_ms : PROBE_PAUSE_MS_FIRST;
+
+    health->probe_at = instant_add(now, duration_from_ms(pause_ms));
+}
+
+static void note_failure(struct http_health *health, enum http_ending ending)
+{
+    health->unconnected |= ending == HTTP_ENDING_UNCONNECTED;
+    health->server_error |= ending == HTTP_ENDING_SERVER_ERROR;
+    health->unresolved = ending == HTTP_ENDING_UNRESOLVED;
+}
+
+/* A handshake takes up to three round trips, and a request on an open connection one. */
+static bool has_time_for_another_way(const struct http_health *health, const struct http_plan *plan,
+                                     struct instant now)
+{
+    return ms_until(now, plan->give_up_at) > REPLY_MS + health->handshake_ms / 3;
+}
+
+bool http_health_replan(struct http_health *health, struct http_plan *plan, enum http_ending ending,
+                        struct instant now)
+{
+    if (!plan->probe || !has_time_for_another_way(health, plan, now)) {
+        return false;
+    }
+    note_failure(health, ending);
+    pause_probes(health, now);
+    plan->probe = false;
+    plan->connect_timeout_ms = CONNECT_TIMEOUT_MS;
+    return true;
 }
 
 bool http_health_record(struct http_health *health, const struct http_plan *plan,
@@ -59,19 +116,20 @@ bool http_health_record(struct http_health *health, const struct http_plan *plan
     bool only_failures = health->probe_pause_ms > 0; /* since the probe began */
 
     if (plan->probe) {
-        health->probe_at = instant_add(
-            now, duration_from_ms(only_failures ? health->probe_pause_ms : PROBE_PAUSE_MS_FIRST));
+        pause_probes(health, now);
     }
     if (ending == HTTP_ENDING_GOOD) {
-        /* The pause stays, or a server that fails every other request would be probed often. */
-        *health = (struct http_health){.probe_at = health->probe_at};
+        /* The next probe still waits for probe_at. Otherwise a server that fails every other
+         * request would be probed often. */
+        *health = (struct http_health){
+            .probe_at = health->probe_at,
+            .handshake_ms = health->handshake_ms,
+        };
         return plan->probe && only_failures;
     }
     if (plan->failures >= health->failures && health->failures < FAILING_FROM) {
         health->failures++;
     }
-    health->unconnected |= ending == HTTP_ENDING_UNCONNECTED;
-    health->server_error |= ending == HTTP_ENDING_SERVER_ERROR;
-    health->unresolved = ending == HTTP_ENDING_UNRESOLVED;
+    note_failure(health, ending);
     return false;
 }

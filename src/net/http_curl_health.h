@@ -15,14 +15,17 @@ enum http_ending {
     HTTP_ENDING_BROKEN,       /* any other failure */
 };
 
-/* What has happened since the last good reply. It starts zeroed. */
+/* What has happened since the last good reply. Only the last fields outlast one. It starts zeroed.
+ */
 struct http_health {
     unsigned failures;      /* requests that were under way together count as one */
     bool unconnected;       /* one of them ended as HTTP_ENDING_UNCONNECTED */
     bool unresolved;        /* the last one ended as HTTP_ENDING_UNRESOLVED */
     bool server_error;      /* one of them ended as HTTP_ENDING_SERVER_ERROR */
     int64_t probe_pause_ms; /* the pause after the latest probe; 0 before the first */
+
     struct instant probe_at;
+    long handshake_ms; /* how long the newest connection took, without its name lookup */
 };
 
 /* How one request connects. */
@@ -31,11 +34,16 @@ struct http_plan {
     long connect_timeout_ms;
     long address_age_s; /* the result of an older name lookup is not used */
     bool probe;         /* it opens a new connection, in search of a server that works */
-    unsigned failures;  /* the client's count when the request began */
+    unsigned failures;  /* http_health.failures when the request began */
 };
 
 struct http_plan http_health_plan(struct http_health *health, const struct http_request *request,
                                   struct instant now);
+
+/* Handles a request that has failed before it was sent. Returns true, with a changed plan, if it
+ * should at once be tried in another way. It has then not ended. */
+bool http_health_replan(struct http_health *health, struct http_plan *plan, enum http_ending ending,
+                        struct instant now);
 
 /* Records how a request has ended. Returns true if it was a probe that succeeded while all other
  * requests were failing. The other connections should then be replaced. */

@@ -12,6 +12,7 @@
 #include "base/text.h"
 #include "net/http_curl_common.h"
 #include "net/http_curl_old.h"
+#include "net/http_curl_route.h"
 
 enum {
     /* A request usually has a few KiB, since it names one item and writes a few hundred bytes to
@@ -89,6 +90,14 @@ static int on_name(void *state, void *reserved, void *user)
     return 0;
 }
 
+static curl_socket_t on_socket(void *user, curlsocktype purpose, struct curl_sockaddr *address)
+{
+    struct transfer *transfer = user;
+
+    transfer->opened_socket = true;
+    return http_curl_sockets_open(&transfer->origin->sockets, purpose, address);
+}
+
 static size_t on_header(char *data, size_t size, size_t count, void *user)
 {
     struct transfer *transfer = user;
@@ -125,8 +134,6 @@ static bool set_connection(CURL *easy, struct http_origin *origin)
     HTTP_CURL_SET(ok, easy, CURLOPT_MAXAGE_CONN, (long)HTTP_CURL_IDLE_MAX_S);
     HTTP_CURL_SET(ok, easy, CURLOPT_BUFFERSIZE, (long)CURL_BUFFER_SIZE);
     HTTP_CURL_SET(ok, easy, CURLOPT_UPLOAD_BUFFERSIZE, (long)CURL_BUFFER_SIZE);
-    HTTP_CURL_SET(ok, easy, CURLOPT_OPENSOCKETFUNCTION, http_curl_sockets_open);
-    HTTP_CURL_SET(ok, easy, CURLOPT_OPENSOCKETDATA, &origin->sockets);
     HTTP_CURL_SET(ok, easy, CURLOPT_CLOSESOCKETFUNCTION, http_curl_sockets_close);
     HTTP_CURL_SET(ok, easy, CURLOPT_CLOSESOCKETDATA, &origin->sockets);
     return ok;
@@ -147,6 +154,8 @@ static bool set_callbacks(CURL *easy, struct transfer *transfer)
     }
     HTTP_CURL_SET(ok, easy, CURLOPT_RESOLVER_START_FUNCTION, on_name);
     HTTP_CURL_SET(ok, easy, CURLOPT_RESOLVER_START_DATA, transfer);
+    HTTP_CURL_SET(ok, easy, CURLOPT_OPENSOCKETFUNCTION, on_socket);
+    HTTP_CURL_SET(ok, easy, CURLOPT_OPENSOCKETDATA, transfer);
     HTTP_CURL_SET(ok, easy, CURLOPT_HEADERFUNCTION, on_header);
     HTTP_CURL_SET(ok, easy, CURLOPT_HEADERDATA, transfer);
     HTTP_CURL_SET(ok, easy, CURLOPT_WRITEFUNCTION, on_body);
@@ -231,20 +240,7 @@ bool transfer_start(struct transfer *transfer, const struct http_request *reques
     HTTP_CURL_SET(ok, transfer->easy, CURLOPT_POSTFIELDS, body);
     HTTP_CURL_SET(ok, transfer->easy, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)transfer->sent.size);
     HTTP_CURL_SET(ok, transfer->easy, CURLOPT_HTTPHEADER, headers);
-    HTTP_CURL_SET(ok, transfer->easy, CURLOPT_FRESH_CONNECT, (long)transfer->plan.probe);
-    return ok && http_curl_set_connect_limits(transfer->easy, transfer->plan.connect_timeout_ms,
-                                              transfer->plan.address_age_s);
-}
-
-bool transfer_refresh(struct transfer *transfer)
-{
-    bool ok = true;
-
-    transfer->stale = false;
-    transfer->asked_name = false;
-    transfer->curl_message[0] = '\0';
-    HTTP_CURL_SET(ok, transfer->easy, CURLOPT_FRESH_CONNECT, 1L);
-    return ok;
+    return ok && route_prepare(transfer);
 }
 
 void transfer_fail_unsent(struct transfer *transfer)
@@ -254,25 +250,15 @@ void transfer_fail_unsent(struct transfer *transfer)
     transfer->reply.message = "out of memory before the request was sent";
 }
 
-/* Writes the request's destination as "host:port". */
-static void name_host(const struct transfer *transfer, char *target, size_t size)
-{
-    struct url url = transfer->origin->url;
-
-    (void)url_parse(bytes_from_string(transfer->url_text), &url);
-    (void)snprintf(target, size, strchr(url.host, ':') != NULL ? "[%s]:%u" : "%s:%u", url.host,
-                   (unsigned)url.port);
-}
-
 /* Sets the reply's message. why is escaped, because it may come from libcurl and quote a hostile
  * server. */
 static void set_message(struct transfer *transfer, const char *what, const char *why)
 {
     char escaped[sizeof(transfer->error.message)];
-    char host[URL_HOST_SIZE_MAX + 9];
+    char host[HTTP_HOST_SIZE];
     bool by_proxy = transfer->reply.result == HTTP_NOT_SENT && !transfer->origin->no_proxy;
 
-    name_host(transfer, host, sizeof(host));
+    route_name_host(transfer, host);
     (void)text_escape(escaped, sizeof(escaped), bytes_from_string(why));
     (void)status_set(&transfer->error, transfer->reply.failure, "%s %s%s: %s", what, host,
                      by_proxy ? " (is the proxy in the environment right?)" : "", escaped);
@@ -338,28 +324,6 @@ static bool take_reply(struct transfer *transfer)
     return true;
 }
 
-static enum http_ending ending_of(const struct transfer *transfer, CURLcode code)
-{
-    if (transfer->reply.result == HTTP_REPLIED) {
-        return transfer->reply.status < 500 ? HTTP_ENDING_GOOD : HTTP_ENDING_SERVER_ERROR;
-    }
-    if (code == CURLE_COULDNT_RESOLVE_HOST || code == CURLE_COULDNT_RESOLVE_PROXY) {
-        return HTTP_ENDING_UNRESOLVED;
-    }
-    return code == CURLE_OPERATION_TIMEDOUT && transfer->attempts == 0 ? HTTP_ENDING_UNCONNECTED
-                                                                       : HTTP_ENDING_BROKEN;
-}
-
-static void record_ending(struct transfer *transfer, CURLcode code)
-{
-    struct http_origin *origin = transfer->origin;
-
-    if (http_health_record(&origin->health, &transfer->plan, ending_of(transfer, code),
-                           clock_now())) {
-        http_curl_sockets_doubt_others(&origin->sockets, transfer->port);
-    }
-}
-
 void transfer_finish(struct transfer *transfer, CURLcode code)
 {
     enum http_result result = transfer->attempts > 0 ? HTTP_IN_DOUBT : HTTP_NOT_SENT;
@@ -383,7 +347,7 @@ void transfer_finish(struct transfer *transfer, CURLcode code)
         explain(transfer, code, why, sizeof(why));
         fail(transfer, result, failure, why);
     }
-    record_ending(transfer, code);
+    route_record(transfer, code);
 }
 
 bool transfer_awaits_name(const struct transfer *transfer)
@@ -418,7 +382,7 @@ void transfer_give_up(struct transfer *transfer)
     } else {
         fail(transfer, HTTP_NOT_SENT, DDBLOCK_UNAVAILABLE, "there was no connection in time");
     }
-    record_ending(transfer, CURLE_OPERATION_TIMEDOUT);
+    route_record(transfer, CURLE_OPERATION_TIMEDOUT);
 }
 
 static void empty(struct buffer *buffer)
@@ -442,8 +406,6 @@ void transfer_clear(struct transfer *transfer)
     transfer->resent = false;
     transfer->stale = false;
     transfer->too_large = false;
-    transfer->asked_name = false;
-    transfer->curl_message[0] = '\0';
 }
 
 void transfer_destroy(struct transfer *transfer, bool forked)

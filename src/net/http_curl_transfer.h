@@ -13,6 +13,8 @@
 #include "net/http_curl_sockets.h"
 #include "wire/url.h"
 
+enum { HTTP_HOST_SIZE = URL_HOST_SIZE_MAX + sizeof("[]:65535") };
+
 /* Shared by all transfers of a client. */
 struct http_origin {
     struct url url;
@@ -45,7 +47,8 @@ struct transfer {
     bool resent;  /* libcurl was about to send the request a second time */
     bool stale;   /* libcurl was about to use a connection that is dead, or may be */
     bool too_large;
-    bool asked_name; /* libcurl has begun to look up the server's address */
+    bool asked_name;    /* libcurl has begun to look up the server's address */
+    bool opened_socket; /* libcurl has an address, and has begun to connect to it */
     struct http_reply reply;
     char curl_message[CURL_ERROR_SIZE];
     ddblock_error error; /* holds the text of reply.message */
@@ -54,10 +57,6 @@ struct transfer {
 /* Prepares the transfer for this request, which is copied. False if there is no memory; then
  * transfer_fail_unsent() makes the reply. */
 bool transfer_start(struct transfer *transfer, const struct http_request *request);
-
-/* Prepares to retry the request on a new connection, after transfer->stale was set. False if there
- * is no memory. */
-bool transfer_refresh(struct transfer *transfer);
 
 /* Creates the reply of a transfer that never reached libcurl because there was no memory. */
 void transfer_fail_unsent(struct transfer *transfer);

@@ -33,6 +33,8 @@ const ENV = {
 const BOTH = { fronts: ["old", "new"] };
 const MOVED = { oldDead: true, fronts: ["new"] };
 const FIRST_DEAD = { nameServers: 2, firstNameServerDead: true };
+const SICK = { oldErrors: Infinity, fronts: ["new"] };
+const NO_ANSWERS = { lostLookups: Infinity };
 const NO_NAMES = { failedLookups: Infinity };
 
 /* These prepare a source of credentials, and return its variables. */
@@ -87,8 +89,14 @@ const CONDITIONS = {
     "the connection closes, and lookups fail": { later: { connections: "closed", ...NO_NAMES } },
     "the address moves": { later: MOVED },
     "one of two addresses dies": { faults: BOTH, later: { oldDead: true } },
-    "the server answers 500, and its name moves": { later: { oldErrors: Infinity, fronts: ["new"] }, replies: { 500: 2 } },
+    "the server answers 500, and its name moves": { later: SICK, replies: { 500: 2 } },
     "the server answers 500 for a while, and lookups fail": { lease: 20, later: { oldErrors: 4, ...NO_NAMES } },
+    "the server answers 500 for a while, and handshakes get slow": { later: { oldErrors: 6, handshakeMs: 3000 } },
+    "the same with a short lease": { lease: 5, later: { oldErrors: 2, handshakeMs: 3000 } },
+    "the server answers 500 for a while, and lookups hang": { later: { oldErrors: 3, ...NO_ANSWERS } },
+    "a distant server answers 500, and its name moves": { faults: { handshakeMs: 1300 }, later: SICK },
+    "the server answers 500, and its name moves to a distant one": { later: { ...SICK, handshakeMs: 1300 } },
+    "the server answers 500, its name moves, and a lookup is lost": { lease: 15, later: { ...SICK, lostLookups: 1 } },
     "replies get slow": { later: { replyMs: 1500 } },
     "the promised outage, with the default lease": { later: { outageMs: promisedMs("10 s") } },
     "handshakes get slow before a fail-closed release": {

@@ -89,6 +89,7 @@ static void send(struct dynamodb_backend *self, struct pending_request *pending)
             pending->submission.request->kind == REQUEST_LIST ? DYNAMODB_PAGE_SIZE_MAX : 0,
         .give_up_at = pending->submission.request->give_up_at,
         .patient_until = pending->submission.request->patient_until,
+        .search_until = pending->submission.request->search_until,
         .may_lag = pending->submission.request->kind == REQUEST_RENEW,
     };
     ddblock_error error = {0};

@@ -98,3 +98,22 @@ TEST(connections_are_replaced_only_if_nothing_but_the_probe_succeeds)
                          !others_succeed);
     }
 }
+
+TEST(a_probe_that_cannot_connect_in_time_goes_back_to_the_open_connection)
+{
+    struct http_health health = {0};
+    struct http_request request = {.give_up_at = at(1600), .search_until = at(150)};
+    struct http_plan plan;
+
+    end_twice(&health, HTTP_ENDING_SERVER_ERROR);
+    plan = http_health_plan(&health, &request, at(0));
+    assert_true(plan.probe);
+    assert_int_equal(plan.connect_timeout_ms, 150);
+    /* A request that is sent at the last moment would time out, and close that connection. */
+    assert_false(http_health_replan(&health, &plan, HTTP_ENDING_UNCONNECTED, at(1500)));
+    assert_true(http_health_replan(&health, &plan, HTTP_ENDING_UNCONNECTED, at(150)));
+    assert_false(plan.probe);
+    assert_false(http_health_replan(&health, &plan, HTTP_ENDING_BROKEN, at(160)));
+    assert_false(begin(&health, 1149).probe);
+    assert_true(begin(&health, 1150).probe);
+}

@@ -1,0 +1,83 @@
+/* http_curl_route.c - makes a transfer connect as its plan says, and learns from how that went. */
+#include "net/http_curl_route.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "net/http_curl_old.h"
+
+void route_name_host(const struct transfer *transfer, char target[HTTP_HOST_SIZE])
+{
+    struct url url = transfer->origin->url;
+
+    (void)url_parse(bytes_from_string(transfer->url_text), &url);
+    (void)snprintf(target, HTTP_HOST_SIZE, strchr(url.host, ':') != NULL ? "[%s]:%u" : "%s:%u",
+                   url.host, (unsigned)url.port);
+}
+
+bool route_prepare(struct transfer *transfer)
+{
+    const struct http_plan *plan = &transfer->plan;
+    bool ok = true;
+
+    HTTP_CURL_SET(ok, transfer->easy, CURLOPT_FRESH_CONNECT,
+                  (long)(plan->probe || transfer->stale));
+    transfer->stale = false;
+    transfer->asked_name = false;
+    transfer->opened_socket = false;
+    transfer->curl_message[0] = '\0';
+    return ok && http_curl_set_connect_limits(transfer->easy, plan->connect_timeout_ms,
+                                              plan->address_age_s);
+}
+
+static enum http_ending failure_of(const struct transfer *transfer, CURLcode code)
+{
+    if (code == CURLE_COULDNT_RESOLVE_HOST || code == CURLE_COULDNT_RESOLVE_PROXY) {
+        return HTTP_ENDING_UNRESOLVED;
+    }
+    if (code != CURLE_OPERATION_TIMEDOUT || transfer->attempts > 0) {
+        return HTTP_ENDING_BROKEN;
+    }
+    return HTTP_ENDING_UNCONNECTED;
+}
+
+bool route_find_another(struct transfer *transfer, CURLcode code)
+{
+    if (transfer->stale) {
+        return true;
+    }
+    if (transfer->attempts > 0 || code == CURLE_OK || code == CURLE_OUT_OF_MEMORY) {
+        return false;
+    }
+    return http_health_replan(&transfer->origin->health, &transfer->plan,
+                              failure_of(transfer, code), clock_now());
+}
+
+/* Both times count from the start of the transfer:
+ * https://curl.se/libcurl/c/curl_easy_getinfo.html, "Times". */
+static long handshake_ms(CURL *easy)
+{
+    curl_off_t resolved_us = 0;
+    curl_off_t ready_us = 0;
+
+    (void)curl_easy_getinfo(easy, CURLINFO_NAMELOOKUP_TIME_T, &resolved_us);
+    (void)curl_easy_getinfo(easy, CURLINFO_PRETRANSFER_TIME_T, &ready_us);
+    return ready_us > resolved_us ? (long)((ready_us - resolved_us) / 1000) : 0;
+}
+
+void route_record(const struct transfer *transfer, CURLcode code)
+{
+    struct http_origin *origin = transfer->origin;
+    enum http_ending ending = failure_of(transfer, code);
+
+    if (transfer->reply.result == HTTP_REPLIED) {
+        ending = transfer->reply.status < 500 ? HTTP_ENDING_GOOD : HTTP_ENDING_SERVER_ERROR;
+        if (transfer->opened_socket) {
+            origin->health.handshake_ms = handshake_ms(transfer->easy);
+        }
+    }
+    if (http_health_record(&origin->health, &transfer->plan, ending, clock_now())) {
+        http_curl_sockets_doubt_others(&origin->sockets, transfer->port);
+    }
+}

@@ -1,0 +1,22 @@
+/* http_curl_route.h - makes a transfer connect as its plan says, and learns from how that went.
+ *
+ * http_curl_health.h makes the plans. */
+#ifndef NET_HTTP_CURL_ROUTE_H
+#define NET_HTTP_CURL_ROUTE_H
+
+#include "net/http_curl_transfer.h"
+
+/* Writes the request's destination as "host:port". */
+void route_name_host(const struct transfer *transfer, char target[HTTP_HOST_SIZE]);
+
+/* Prepares the easy handle for a try with transfer->plan. False if there is no memory. */
+bool route_prepare(struct transfer *transfer);
+
+/* True if a transfer that libcurl has ended with this code was not sent, and should be prepared and
+ * tried again at once. This may change its plan. */
+bool route_find_another(struct transfer *transfer, CURLcode code);
+
+/* Records how a transfer has ended. Its reply must have been filled in. */
+void route_record(const struct transfer *transfer, CURLcode code);
+
+#endif
