@@ -16,6 +16,12 @@ enum {
      * only one request at a time tries a new connection, and the pause after it doubles. */
     PROBE_PAUSE_MS_FIRST = 1000,
     PROBE_PAUSE_MS_MAX = 8000,
+    /* A lookup that fails within this time is repeated once before the last address is used. That
+     * costs little, while an address that is out of date can cost seconds. */
+    QUICK_LOOKUP_MS = 200,
+    /* After a lookup has hung, there is no other for this long, so that several retries reach the
+     * last address. A longer pause would find a server that has moved too late. */
+    LOOKUP_PAUSE_MS = 1000,
 };
 
 static long ms_until(struct instant now, struct instant end)
@@ -46,12 +52,29 @@ static void begin_probe(struct http_health *health, struct http_plan *plan,
     }
 }
 
+/* After a timeout, the last address may well be dead. It then gets only a fifth of the request's
+ * time beyond what it needed before, so that the name is soon looked up again. */
+static void fall_back(struct http_health *health, struct http_plan *plan, struct instant now)
+{
+    plan->falls_back = true;
+    plan->address_age_s = ADDRESS_AGE_S; /* the address reaches libcurl through its cache */
+    plan->connect_timeout_ms = CONNECT_TIMEOUT_MS;
+    if (health->unconnected) {
+        limit_connecting(plan, health->handshake_ms + ms_until(plan->began, plan->give_up_at) / 5);
+    }
+    health->fell_back = true;
+    if (instant_is_never(health->look_up_at)) {
+        health->look_up_at = instant_add(now, duration_from_ms(LOOKUP_PAUSE_MS));
+    }
+}
+
 struct http_plan http_health_plan(struct http_health *health, const struct http_request *request,
                                   struct instant now)
 {
     bool failing = health->failures >= FAILING_FROM;
     long patient_ms = ms_until(now, request->patient_until) - REPLY_MS;
     struct http_plan plan = {
+        .began = now,
         .give_up_at = request->give_up_at,
         .connect_timeout_ms = CONNECT_TIMEOUT_MS,
         .address_age_s = failing ? FAILING_ADDRESS_AGE_S : ADDRESS_AGE_S,
@@ -60,8 +83,9 @@ struct http_plan http_health_plan(struct http_health *health, const struct http_
     };
 
     /* From 8.16 on, libcurl caches a failed lookup too, which would make the retries fail unasked:
-     * https://curl.se/libcurl/c/CURLOPT_DNS_CACHE_TIMEOUT.html. */
-    if (health->unresolved) {
+     * https://curl.se/libcurl/c/CURLOPT_DNS_CACHE_TIMEOUT.html. Nor may the last address pass for
+     * the result of a lookup. */
+    if (health->unresolved || health->fell_back) {
         plan.address_age_s = 0;
     }
     if (failing && health->unconnected && patient_ms > CONNECT_TIMEOUT_MS) {
@@ -72,6 +96,11 @@ struct http_plan http_health_plan(struct http_health *health, const struct http_
     }
     if (plan.probe) {
         begin_probe(health, &plan, request, now);
+    } else if (instant_before(now, health->look_up_at)) {
+        fall_back(health, &plan, now);
+    } else if (health->look_up_at.ns != 0 && request->search_until.ns != 0) {
+        /* This lookup may hang as well, so leave time for the last address. */
+        limit_connecting(&plan, health->handshake_ms + ms_until(now, request->search_until));
     }
     return plan;
 }
@@ -83,9 +112,15 @@ static void pause_probes(struct http_health *health, struct instant now)
     health->probe_at = instant_add(now, duration_from_ms(pause_ms));
 }
 
-static void note_failure(struct http_health *health, enum http_ending ending)
+static void note_failure(struct http_health *health, const struct http_plan *plan,
+                         enum http_ending ending)
 {
-    health->unconnected |= ending == HTTP_ENDING_UNCONNECTED;
+    if (ending == HTTP_ENDING_LOOKUP_HUNG && health->knows_address) {
+        health->look_up_at = INSTANT_NEVER;
+    } else if (!health->knows_address || (ending == HTTP_ENDING_UNCONNECTED && plan->falls_back)) {
+        health->look_up_at = (struct instant){0};
+    }
+    health->unconnected |= ending == HTTP_ENDING_UNCONNECTED || ending == HTTP_ENDING_LOOKUP_HUNG;
     health->server_error |= ending == HTTP_ENDING_SERVER_ERROR;
     health->unresolved = ending == HTTP_ENDING_UNRESOLVED;
 }
@@ -94,19 +129,34 @@ static void note_failure(struct http_health *health, enum http_ending ending)
 static bool has_time_for_another_way(const struct http_health *health, const struct http_plan *plan,
                                      struct instant now)
 {
-    return ms_until(now, plan->give_up_at) > REPLY_MS + health->handshake_ms / 3;
+    return ms_until(now, plan->give_up_at) >
+           REPLY_MS + health->handshake_ms / (plan->probe ? 3 : 1);
 }
 
 bool http_health_replan(struct http_health *health, struct http_plan *plan, enum http_ending ending,
                         struct instant now)
 {
-    if (!plan->probe || !has_time_for_another_way(health, plan, now)) {
+    bool may_fall_back = health->knows_address && !plan->falls_back &&
+                         (ending == HTTP_ENDING_UNRESOLVED || ending == HTTP_ENDING_LOOKUP_HUNG);
+
+    if (!(plan->probe || may_fall_back) || !has_time_for_another_way(health, plan, now)) {
         return false;
     }
-    note_failure(health, ending);
-    pause_probes(health, now);
-    plan->probe = false;
-    plan->connect_timeout_ms = CONNECT_TIMEOUT_MS;
+    note_failure(health, plan, ending);
+    if (may_fall_back && ending == HTTP_ENDING_UNRESOLVED && !plan->looks_up_again &&
+        ms_until(plan->began, now) < QUICK_LOOKUP_MS) {
+        plan->looks_up_again = true;
+        plan->address_age_s = 0;
+        return true;
+    }
+    if (plan->probe) {
+        pause_probes(health, now);
+        plan->probe = false;
+        plan->connect_timeout_ms = CONNECT_TIMEOUT_MS;
+    }
+    if (may_fall_back) {
+        fall_back(health, plan, now);
+    }
     return true;
 }
 
@@ -124,12 +174,13 @@ bool http_health_record(struct http_health *health, const struct http_plan *plan
         *health = (struct http_health){
             .probe_at = health->probe_at,
             .handshake_ms = health->handshake_ms,
+            .knows_address = health->knows_address,
         };
         return plan->probe && only_failures;
     }
     if (plan->failures >= health->failures && health->failures < FAILING_FROM) {
         health->failures++;
     }
-    note_failure(health, ending);
+    note_failure(health, plan, ending);
     return false;
 }

@@ -1,7 +1,8 @@
 /* http_curl_health.h - decides from a client's recent failures how its next request connects.
  *
  * One failure changes nothing: usually a single connection has died, and the known address still
- * works, even if the name server does not. docs/aws.md, "Bad networks". */
+ * works, even if the name server does not. If a lookup fails, the last address that worked is used,
+ * much as in RFC 8767. docs/aws.md, "Bad networks". */
 #ifndef NET_HTTP_CURL_HEALTH_H
 #define NET_HTTP_CURL_HEALTH_H
 
@@ -11,7 +12,9 @@ enum http_ending {
     HTTP_ENDING_GOOD,         /* a reply with a status below 500 */
     HTTP_ENDING_SERVER_ERROR, /* any other reply */
     HTTP_ENDING_UNRESOLVED,   /* the name lookup failed */
-    HTTP_ENDING_UNCONNECTED,  /* the time was over before there was a connection */
+    HTTP_ENDING_LOOKUP_HUNG,  /* the time was over during the name lookup */
+    HTTP_ENDING_UNCONNECTED,  /* the time was over before there was a connection, for another reason
+                               */
     HTTP_ENDING_BROKEN,       /* any other failure */
 };
 
@@ -19,22 +22,30 @@ enum http_ending {
  */
 struct http_health {
     unsigned failures;      /* requests that were under way together count as one */
-    bool unconnected;       /* one of them ended as HTTP_ENDING_UNCONNECTED */
+    bool unconnected;       /* one of them ran out of time before it had a connection */
     bool unresolved;        /* the last one ended as HTTP_ENDING_UNRESOLVED */
+    bool fell_back;         /* one of them used the last address, which libcurl may have cached */
     bool server_error;      /* one of them ended as HTTP_ENDING_SERVER_ERROR */
     int64_t probe_pause_ms; /* the pause after the latest probe; 0 before the first */
+    /* After a lookup has hung, requests use the last address without a lookup until then. Zero:
+     * none has hung. INSTANT_NEVER: the next request sets the time. */
+    struct instant look_up_at;
 
     struct instant probe_at;
-    long handshake_ms; /* how long the newest connection took, without its name lookup */
+    long handshake_ms;  /* how long the newest connection took, without its name lookup */
+    bool knows_address; /* there is a last address to fall back on */
 };
 
 /* How one request connects. */
 struct http_plan {
+    struct instant began;
     struct instant give_up_at;
     long connect_timeout_ms;
-    long address_age_s; /* the result of an older name lookup is not used */
-    bool probe;         /* it opens a new connection, in search of a server that works */
-    unsigned failures;  /* http_health.failures when the request began */
+    long address_age_s;  /* the result of an older name lookup is not used */
+    bool probe;          /* it opens a new connection, in search of a server that works */
+    bool looks_up_again; /* its first name lookup has failed */
+    bool falls_back;     /* it uses the last address that worked instead of a lookup */
+    unsigned failures;   /* http_health.failures when the request began */
 };
 
 struct http_plan http_health_plan(struct http_health *health, const struct http_request *request,

@@ -23,6 +23,8 @@ bool route_prepare(struct transfer *transfer)
 
     HTTP_CURL_SET(ok, transfer->easy, CURLOPT_FRESH_CONNECT,
                   (long)(plan->probe || transfer->stale));
+    HTTP_CURL_SET(ok, transfer->easy, CURLOPT_RESOLVE,
+                  plan->falls_back ? &transfer->origin->last_address_list : NULL);
     transfer->stale = false;
     transfer->asked_name = false;
     transfer->opened_socket = false;
@@ -39,7 +41,41 @@ static enum http_ending failure_of(const struct transfer *transfer, CURLcode cod
     if (code != CURLE_OPERATION_TIMEDOUT || transfer->attempts > 0) {
         return HTTP_ENDING_BROKEN;
     }
-    return HTTP_ENDING_UNCONNECTED;
+    return transfer->asked_name && !transfer->opened_socket ? HTTP_ENDING_LOOKUP_HUNG
+                                                            : HTTP_ENDING_UNCONNECTED;
+}
+
+/* Keeps the address of a new connection that has worked. Only a verified certificate shows that an
+ * old address still belongs to the server, and with a proxy the address would be the proxy's.
+ *
+ * CURLOPT_RESOLVE puts the entry into libcurl's cache when a transfer starts, and the plus sign
+ * lets it expire there: https://curl.se/libcurl/c/CURLOPT_RESOLVE.html. Before 7.87 we disable that
+ * cache; see http_curl_set_connect_limits(). */
+static void keep_address(const struct transfer *transfer)
+{
+    struct http_origin *origin = transfer->origin;
+    char host[HTTP_HOST_SIZE];
+    char *address = NULL;
+
+    (void)curl_easy_getinfo(transfer->easy, CURLINFO_PRIMARY_IP, &address);
+    if (!origin->url.tls || !origin->no_proxy || !http_curl_is_since(0x075700) || address == NULL ||
+        address[0] == '\0') {
+        return;
+    }
+    route_name_host(transfer, host);
+    (void)snprintf(origin->last_address, sizeof(origin->last_address),
+                   strchr(address, ':') != NULL ? "+%s:[%s]" : "+%s:%s", host, address);
+    origin->last_address_list.data = origin->last_address;
+    origin->health.knows_address = true;
+}
+
+/* The host can change with the credentials, since each account has its own endpoint. */
+static bool knows_address(const struct transfer *transfer)
+{
+    char host[HTTP_HOST_SIZE];
+
+    route_name_host(transfer, host);
+    return strncmp(transfer->origin->last_address + 1, host, strlen(host)) == 0;
 }
 
 bool route_find_another(struct transfer *transfer, CURLcode code)
@@ -50,6 +86,7 @@ bool route_find_another(struct transfer *transfer, CURLcode code)
     if (transfer->attempts > 0 || code == CURLE_OK || code == CURLE_OUT_OF_MEMORY) {
         return false;
     }
+    transfer->origin->health.knows_address = knows_address(transfer);
     return http_health_replan(&transfer->origin->health, &transfer->plan,
                               failure_of(transfer, code), clock_now());
 }
@@ -75,6 +112,7 @@ void route_record(const struct transfer *transfer, CURLcode code)
         ending = transfer->reply.status < 500 ? HTTP_ENDING_GOOD : HTTP_ENDING_SERVER_ERROR;
         if (transfer->opened_socket) {
             origin->health.handshake_ms = handshake_ms(transfer->easy);
+            keep_address(transfer);
         }
     }
     if (http_health_record(&origin->health, &transfer->plan, ending, clock_now())) {

@@ -260,8 +260,10 @@ static void set_message(struct transfer *transfer, const char *what, const char 
 
     route_name_host(transfer, host);
     (void)text_escape(escaped, sizeof(escaped), bytes_from_string(why));
-    (void)status_set(&transfer->error, transfer->reply.failure, "%s %s%s: %s", what, host,
-                     by_proxy ? " (is the proxy in the environment right?)" : "", escaped);
+    (void)status_set(
+        &transfer->error, transfer->reply.failure, "%s %s%s: %s%s", what, host,
+        by_proxy ? " (is the proxy in the environment right?)" : "", escaped,
+        transfer->plan.falls_back ? " (at its last address, since a name lookup failed)" : "");
     transfer->reply.message = transfer->error.message;
 }
 

@@ -2,6 +2,8 @@
 #ifndef NET_HTTP_CURL_TRANSFER_H
 #define NET_HTTP_CURL_TRANSFER_H
 
+#include <netinet/in.h>
+
 #include <curl/curl.h>
 
 #include "base/buffer.h"
@@ -23,6 +25,9 @@ struct http_origin {
     struct http_curl_trust trust;
     struct http_curl_sockets sockets;
     struct http_health health;
+    /* The last address that worked, as "+host:port:address", and a list of just that entry. */
+    char last_address[HTTP_HOST_SIZE + INET6_ADDRSTRLEN + sizeof("+:[]")];
+    struct curl_slist last_address_list;
 };
 
 /* A transfer that is zeroed except for origin is ready for transfer_start(). */

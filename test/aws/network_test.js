@@ -30,11 +30,14 @@ const ENV = {
     AWS_EC2_METADATA_DISABLED: "true",
     AWS_REGION: "us-east-1"
 };
+const HAS_IPV6 = os.networkInterfaces().lo?.some(({ address }) => address === "::1");
 const BOTH = { fronts: ["old", "new"] };
 const MOVED = { oldDead: true, fronts: ["new"] };
 const FIRST_DEAD = { nameServers: 2, firstNameServerDead: true };
 const SICK = { oldErrors: Infinity, fronts: ["new"] };
 const NO_ANSWERS = { lostLookups: Infinity };
+const EMPTY = { fronts: [] };
+const MANY = "--wait 60s --limit 16 --exclusive";
 const NO_NAMES = { failedLookups: Infinity };
 
 /* These prepare a source of credentials, and return its variables. */
@@ -76,8 +79,13 @@ function promisedMs(lease)
 }
 
 /* "faults" are there from the start. "later" begin under the job, which then runs for a whole lease, or for "seconds".
- * "replies" says how many the fronts must have sent, by HTTP status. "after" is a message to wait for. */
+ * "replies" says how many the fronts must have sent, by HTTP status. "after" is a message to wait for.
+ * With "aged", the later faults begin only once libcurl has forgotten the address. */
 const CONDITIONS = {
+    "an aged connection closes, and the name is gone": { aged: true, later: { connections: "closed", ...EMPTY } },
+    "an aged connection closes, and lookups hang": { aged: true, later: { connections: "closed", ...NO_ANSWERS } },
+    "the same with many locks": { aged: true, flags: MANY, later: { connections: "closed", ...NO_ANSWERS } },
+    "an aged address moves, and a lookup is lost": { aged: true, later: { connections: "closed", ...MOVED, lostLookups: 1 } },
     "the promised outage, with a lease of a minute": { lease: 60, later: { outageMs: promisedMs("1 min") } },
     "the address moves, and the first name server dies": { lease: 60, faults: { nameServers: 2 }, later: { ...MOVED, ...FIRST_DEAD } },
     "a container is stopped while a heartbeat tries to connect": { lease: 60, later: { down: true }, seconds: 28, stopped: true, status: 143 },
@@ -87,6 +95,17 @@ const CONDITIONS = {
     "the connection goes silent": { later: { connections: "silent" } },
     "the connection goes silent, and lookups fail": { later: { connections: "silent", ...NO_NAMES } },
     "the connection closes, and lookups fail": { later: { connections: "closed", ...NO_NAMES } },
+    "connections break, and the name is gone": { later: { oldResets: 6, ...EMPTY } },
+    "the same with IPv6": { faults: { ipv6: true }, later: { oldResets: 6, ...EMPTY } },
+    "the same without TLS, where the last address is not used": { faults: { tls: false }, later: { oldResets: 6, ...EMPTY }, status: 76 },
+    "connections of many locks break, and the name is gone": { flags: MANY, later: { oldResets: 40, ...EMPTY } },
+    "connections break, and lookups hang": { later: { oldResets: 4, ...NO_ANSWERS } },
+    "an outage, after which lookups fail": { lease: 30, later: { down: true, ...NO_NAMES }, upAfterMs: 17000 },
+    "the name is gone, and its last address has a new owner": {
+        later: { connections: "closed", oldStranger: true, ...EMPTY }, status: 76, replies: { 200: 1 }, says: /certificate.*last address/
+    },
+    "the address moves, and a lookup fails": { later: { ...MOVED, failedLookups: 2 } },
+    "the address moves, and lookups get slow": { lease: 30, later: { ...MOVED, lookupMs: 3000 } },
     "the address moves": { later: MOVED },
     "one of two addresses dies": { faults: BOTH, later: { oldDead: true } },
     "the server answers 500, and its name moves": { later: SICK, replies: { 500: 2 } },
@@ -156,6 +175,7 @@ async function play(network, condition)
     {
         child.stdin.write("the job runs\n");
         await Promise.race([once(child.stdout, "data"), child.ended]);
+        await sleep(condition.aged ? 62000 : 0);
         network.change(later);
         if (condition.upAfterMs)
         {
@@ -209,7 +229,6 @@ function whyNot()
 test("bad networks", { skip: whyNot(), concurrency: true }, async t =>
 {
     const directory = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-network-"));
-    const pem = `${directory}/server.pem`;
     const names = Object.keys(CONDITIONS).filter(name => name.match(process.argv[2]));
     const stalls = watch(ENDPOINT);
 
@@ -226,15 +245,21 @@ test("bad networks", { skip: whyNot(), concurrency: true }, async t =>
     {
         t.diagnostic(`the priority stays as it is: ${error.message}`);
     }
-    execFileSync("openssl", ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "1",
-        "-subj", "/CN=ddblock test", "-addext", "subjectAltName=DNS:*.example.test", "-keyout", pem, "-out", pem], { stdio: "pipe" });
+    for (const name of ["example", "stranger"])
+    {
+        const pem = `${directory}/${name}.pem`;
+
+        execFileSync("openssl", ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "1",
+            "-subj", `/CN=${name}`, "-addext", `subjectAltName=DNS:*.${name}.test`, "-keyout", pem, "-out", pem], { stdio: "pipe" });
+        fs.appendFileSync(`${directory}/trusted.pem`, fs.readFileSync(pem));
+    }
     execFileSync(DDBLOCK, ["table", "create", "--endpoint", ENDPOINT, TABLE], { env: { ...ENV, ...staticKeys(), HOME: directory } });
-    await Promise.all(names.map((name, index) => t.test(name, async each =>
+    await Promise.all(names.map((name, index) => t.test(name, { skip: CONDITIONS[name].faults?.ipv6 && !HAS_IPV6 && "no IPv6" }, async each =>
     {
         await sleep(index * 500); /* so that the starts do not slow each other down */
         await unhurried(stalls, each, () =>
         {
-            const network = new BadNetwork(ENDPOINT, pem, fs.mkdtempSync(`${directory}/home-`));
+            const network = new BadNetwork(ENDPOINT, directory, fs.mkdtempSync(`${directory}/home-`));
 
             return play(network, CONDITIONS[name]).finally(() => network.close());
         });

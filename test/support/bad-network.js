@@ -8,6 +8,7 @@ const { execFileSync } = require("child_process");
 const { randomInt } = require("crypto");
 const { once } = require("events");
 const fs = require("fs");
+const http = require("http");
 const https = require("https");
 const net = require("net");
 const path = require("path");
@@ -19,6 +20,8 @@ const { start } = require("./tap");
 
 const HEALTHY = {
     fronts: ["old"], /* what the table's name leads to */
+    ipv6: false, /* the old front is at ::1; this cannot change later */
+    tls: true, /* nor can this, which switches all fronts to plain HTTP */
     nameServers: 1,
     firstNameServerDead: false,
     lookupMs: 0,
@@ -31,6 +34,8 @@ const HEALTHY = {
     keysReplyMs: 0,
     oldDead: false, /* the old front drops all packets */
     oldErrors: 0, /* it answers so many requests with HTTP 500 */
+    oldResets: 0, /* it closes the connection instead of answering so many requests */
+    oldStranger: false, /* it has a trusted certificate for another name */
     down: false, /* all packets are dropped, including lookups */
     outageMs: 0 /* the next request is lost, and the network is down for so long from then on */
 };
@@ -81,17 +86,18 @@ class BadNetwork
     #nameServers = [];
     #dropping = new Set();
 
-    /* pemFile has a key and a certificate for *.example.test. The directory is the programs' home. */
-    constructor(emulator, pemFile, directory)
+    /* The directory "certificates" has example.pem and stranger.pem, each with a key and a certificate for *.NAME.test,
+     * and both in trusted.pem. The other directory is the programs' home. */
+    constructor(emulator, certificates, directory)
     {
-        Object.assign(this, { emulator: new URL(emulator), pemFile, directory });
+        Object.assign(this, { emulator: new URL(emulator), certificates, directory });
     }
 
     async open(faults)
     {
         for (const [index, name] of ["old", "new", "keys"].entries())
         {
-            await this.#openFront(name, `${this.#prefix}.${index + 1}`);
+            await this.#openFront(name, faults.ipv6 && name === "old" ? "::1" : `${this.#prefix}.${index + 1}`);
         }
         this.change(faults);
         for (let index = 0; index < this.faults.nameServers; index++)
@@ -150,13 +156,13 @@ class BadNetwork
         return start("unshare", ["--mount", "sh", "-c", 'mount --bind resolv.conf /etc/resolv.conf && exec "$@"', "sh", ...words], {
             cwd: this.directory,
             stdio: "pipe",
-            timeout: 120 * 1000,
+            timeout: 180 * 1000,
             killSignal: "SIGKILL",
             env: {
                 HOME: this.directory,
-                AWS_CA_BUNDLE: this.pemFile,
+                AWS_CA_BUNDLE: `${this.certificates}/trusted.pem`,
                 AWS_ENDPOINT_URL: `https://keys.example.test:${this.#port}`,
-                AWS_ENDPOINT_URL_DYNAMODB: `https://table.example.test:${this.#port}`,
+                AWS_ENDPOINT_URL_DYNAMODB: `${this.faults.tls ? "https" : "http"}://table.example.test:${this.#port}`,
                 ...env
             }
         });
@@ -185,12 +191,19 @@ class BadNetwork
         };
     }
 
+    #createServer(name)
+    {
+        const pem = fs.readFileSync(`${this.certificates}/${name === "old" && this.faults.oldStranger ? "stranger" : "example"}.pem`);
+        const server = (this.faults.tls ? https : http).createServer({ cert: pem, key: pem }, (request, response) =>
+            this.#answer(name, request, response).catch(() => response.destroy()));
+
+        server.keepAliveTimeout = 0;
+        return server;
+    }
+
     async #openFront(name, address)
     {
-        const pem = fs.readFileSync(this.pemFile);
         const sockets = [];
-        const server = https.createServer({ cert: pem, key: pem }, (request, response) =>
-            this.#answer(name, request, response).catch(() => response.destroy()));
         const listener = net.createServer({ pauseOnConnect: true, noDelay: true }, async socket =>
         {
             this.#note(`${name}: connection`);
@@ -198,11 +211,10 @@ class BadNetwork
             await sleep(name === "keys" ? this.faults.keysHandshakeMs : this.faults.handshakeMs);
             if (this.faults.stalledHandshakes-- <= 0 && !socket.destroyed)
             {
-                server.emit("connection", socket);
+                this.#createServer(name).emit("connection", this.faults.tls ? socket : socket.resume());
             }
         });
 
-        server.keepAliveTimeout = 0;
         this.#fronts[name] = { address, listener, sockets };
         await once(listener.listen(this.#port, address), "listening");
         this.#port = listener.address().port;
@@ -217,6 +229,11 @@ class BadNetwork
         {
             setTimeout(() => this.change({ down: false }), this.faults.outageMs).unref();
             this.change({ down: true, outageMs: 0 });
+            return;
+        }
+        if (name === "old" && this.faults.oldResets-- > 0)
+        {
+            response.destroy();
             return;
         }
         if (name === "keys")

@@ -14,6 +14,7 @@ const { once } = require("events");
 const HEADER_SIZE = 12;
 const TYPE_A = 1;
 const TYPE_CNAME = 5;
+const TYPE_AAAA = 28;
 const CODES = { found: 0, nodata: 0, alias: 0, servfail: 2, nxdomain: 3, notimp: 4, refused: 5 };
 
 /* The name ends with an empty label; its type and class follow. */
@@ -35,7 +36,8 @@ function record(type, data)
     return Buffer.from([0xc0, HEADER_SIZE, 0, type, 0, 1, 0, 0, 0, 60, 0, data.length, ...data]);
 }
 
-/* Starts a server, and returns its socket. decide("NAME A") returns { answer, delayMs, addresses }. */
+/* Starts a server, and returns its socket. decide("NAME A") returns { answer, delayMs, addresses }. The only address of
+ * IPv6 that it knows is ::1. */
 async function serveNames(address, decide)
 {
     const server = dgram.createSocket("udp4");
@@ -47,7 +49,8 @@ async function serveNames(address, decide)
         const { name, isA, bytes } = readQuestion(query);
         const { answer = "nxdomain", delayMs = 0, addresses = ["127.0.0.1"] } = decide(`${name} ${isA ? "A" : "AAAA"}`);
         const records = {
-            found: isA && addresses.map(each => record(TYPE_A, each.split(".").map(Number))),
+            found: addresses.filter(each => isA === (each !== "::1"))
+                .map(each => (isA ? record(TYPE_A, each.split(".").map(Number)) : record(TYPE_AAAA, [...Buffer.alloc(15), 1]))),
             alias: [record(TYPE_CNAME, Buffer.from("\x05other\0"))]
         }[answer] || [];
         const header = Buffer.from([query[0], query[1], 0x81, 0x80 | CODES[answer], 0, 1, 0, records.length, 0, 0, 0, 0]);

@@ -117,3 +117,36 @@ TEST(a_probe_that_cannot_connect_in_time_goes_back_to_the_open_connection)
     assert_false(begin(&health, 1149).probe);
     assert_true(begin(&health, 1150).probe);
 }
+
+TEST(a_lookup_that_fails_twice_gives_way_to_the_last_address_in_the_same_request)
+{
+    struct http_health health = {0};
+    struct http_plan plan = begin(&health, 0);
+
+    assert_false(http_health_replan(&health, &plan, HTTP_ENDING_UNRESOLVED, at(1)));
+    health.knows_address = true;
+    assert_true(http_health_replan(&health, &plan, HTTP_ENDING_UNRESOLVED, at(1)));
+    assert_false(plan.falls_back);
+    assert_true(http_health_replan(&health, &plan, HTTP_ENDING_UNRESOLVED, at(2)));
+    assert_true(plan.falls_back);
+    assert_false(http_health_replan(&health, &plan, HTTP_ENDING_UNRESOLVED, at(3)));
+    (void)http_health_record(&health, &plan, HTTP_ENDING_BROKEN, at(3));
+    plan = begin(&health, 4);
+    assert_false(plan.falls_back);
+    assert_int_equal(plan.address_age_s, 0);
+}
+
+TEST(lookups_pause_after_one_has_hung_unless_the_last_address_is_silent)
+{
+    struct http_health health = {.knows_address = true, .handshake_ms = 300};
+    struct http_plan plan = begin(&health, 0);
+
+    (void)http_health_record(&health, &plan, HTTP_ENDING_LOOKUP_HUNG, at(5000));
+    plan = begin(&health, 9000);
+    assert_true(plan.falls_back);
+    assert_int_equal(plan.connect_timeout_ms, 1300);
+    assert_true(begin(&health, 9999).falls_back);
+    assert_false(begin(&health, 10000).falls_back);
+    (void)http_health_record(&health, &plan, HTTP_ENDING_UNCONNECTED, at(9500));
+    assert_false(begin(&health, 9500).falls_back);
+}
