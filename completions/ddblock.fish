@@ -71,7 +71,7 @@ function __ddblock_complete
         set -l word $words[$i]
         if test -n "$expects"
             set expects ""
-        else if test $ended = yes; or not string match -q -- '-?*' $word
+        else if test $ended = yes; or not string match -qr -- '^-.' $word
             set arguments (math $arguments + 1)
             if test $command = run
                 # Behind LOCK: the command, as if it stood alone.
