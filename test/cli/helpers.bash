@@ -49,6 +49,15 @@ ddblock() {
     "$DDBLOCK" "$command" "${PLACE[@]}" "$@"
 }
 
+# Sets $INSPECTABLE to the words that start the tool so that this user may read its files in /proc. It forbids core
+# dumps, so they belong to the root of its user namespace (proc(5), /proc/pid).
+need_inspection() {
+    INSPECTABLE=("$DDBLOCK")
+    [ "$EUID" -ne 0 ] || return 0
+    unshare -r true 2>/dev/null || skip "no user namespace to test with"
+    INSPECTABLE=(unshare -r "$DDBLOCK")
+}
+
 # start_ddblock ARGUMENT…: "ddblock run" in the background, its process id in $pid, what it
 # writes in $BATS_TEST_TMPDIR/out and err. A shell lets background jobs ignore SIGINT and
 # SIGQUIT, and bats waits for all that have its descriptor 3.
