@@ -342,8 +342,9 @@ static inline void ddblock_acquire_options_init(ddblock_acquire_options *options
  *
  * After an error there is no handle, and the caller does not have the lock. But in an outage, a
  * request without a reply may have left it held. A fail-open lock then expires. For a fail-closed
- * lock, the store keeps trying to delete it for at least five minutes. If the store is closed or
- * the program ends before that succeeds, the lock stays held until ddblock_break. */
+ * lock, the message says so, and the store keeps trying to delete it for at least five minutes. If
+ * the store is closed or the program ends before that succeeds, the lock stays held until
+ * ddblock_break. */
 DDBLOCK_API ddblock_status ddblock_acquire(ddblock_client *client, const ddblock_id *id,
                                            const ddblock_acquire_options *options,
                                            ddblock_lock **ret_lock, ddblock_error *error);

@@ -64,7 +64,8 @@ DDBLOCK_API ddblock_status ddblock_lock_adopt(ddblock_client *client, const ddbl
 #define DDBLOCK_SIGHTING_SIZE 320
 
 /* Writes what this store remembers of a lock, as a line of text: the holder that its last failed
- * acquisition has seen, and how long the store itself has held the lock. `size` must be at least
+ * acquisition has seen, and how long the store itself has held the lock. It also knows a holder
+ * that looks dead while an acquisition is still waiting for it. `size` must be at least
  * DDBLOCK_SIGHTING_SIZE. Keep the text from others: it names the version of the item, and anyone
  * who can write to the table could release the lock with it.
  *
