@@ -70,6 +70,11 @@ int small_file_read(const char *path, struct buffer *target, mode_t *ret_mode)
     return code;
 }
 
+bool small_file_lacks_descriptor(int code)
+{
+    return code == EMFILE || code == ENFILE;
+}
+
 const char *small_file_explain(int code)
 {
     switch (code) {
@@ -86,7 +91,8 @@ const char *small_file_explain(int code)
     case ENOMEM:
         return "needs more memory than is available";
     default:
-        return "cannot be read";
+        return small_file_lacks_descriptor(code) ? "cannot be opened: no file descriptor is left"
+                                                 : "cannot be read";
     }
 }
 

@@ -15,6 +15,9 @@ int small_file_read(const char *path, struct buffer *target, mode_t *ret_mode);
 /* Returns the meaning of an errno from small_file_read, as a clause to follow the file's name. */
 const char *small_file_explain(int code);
 
+/* True if an errno from small_file_read means that no descriptor was left, so a retry may work. */
+bool small_file_lacks_descriptor(int code);
+
 /* Replaces a file atomically, with mode 0600 and its previous owner. Returns 0 or an errno. */
 int small_file_replace(const char *path, struct bytes content);
 

@@ -1,6 +1,8 @@
 /* container_test.c - credentials of a container: ECS and EKS Pod Identity. */
 #include "support/testing.h"
 
+#include <sys/resource.h>
+
 #include "support/credentials_case.h"
 
 #define GOOD                                                                                       \
@@ -48,6 +50,26 @@ TEST(no_proxy_is_used)
     case_expect_found(&c, "ID", KEY, TOKEN, FUTURE_MS, SOURCE);
     unsetenv("http_proxy");
     unsetenv("ALL_PROXY");
+    case_end(&c);
+}
+
+TEST(a_lack_of_descriptors_for_the_token_file_can_be_retried)
+{
+    struct credentials_case c;
+    struct rlimit usual;
+    char path[256];
+
+    case_begin(&c);
+    case_set(&c, "HOME", ""); /* so that no profile is read first */
+    case_set(&c, "AWS_CONTAINER_CREDENTIALS_FULL_URI", "http://127.0.0.1:1/");
+    temp_dir_put(&c.dir, "token", "first", path);
+    case_set(&c, "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", path);
+    assert_int_equal(getrlimit(RLIMIT_NOFILE, &usual), 0);
+    assert_int_equal(setrlimit(RLIMIT_NOFILE, &(struct rlimit){0, usual.rlim_max}), 0);
+    case_ask(&c);
+    assert_int_equal(setrlimit(RLIMIT_NOFILE, &usual), 0);
+    assert_int_equal(c.error.status, DDBLOCK_UNAVAILABLE);
+    assert_non_null(strstr(c.error.message, "token cannot be opened: no file descriptor"));
     case_end(&c);
 }
 

@@ -67,9 +67,11 @@ static ddblock_status read_authorization(const struct environment *environment, 
         return status_set(error, DDBLOCK_NO_MEMORY, "out of memory for the authorization token");
     }
     if (code != 0) {
-        return status_set(error, DDBLOCK_NO_CREDENTIALS, "the authorization token file %s %s",
-                          text_escape(escaped, sizeof(escaped), bytes_from_string(path)),
-                          small_file_explain(code));
+        return status_set(
+            error, small_file_lacks_descriptor(code) ? DDBLOCK_UNAVAILABLE : DDBLOCK_NO_CREDENTIALS,
+            "the authorization token file %s %s",
+            text_escape(escaped, sizeof(escaped), bytes_from_string(path)),
+            small_file_explain(code));
     }
     if (strcspn(buffer_string(line), "\r\n") != line->size) {
         return status_set(

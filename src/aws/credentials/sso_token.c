@@ -87,6 +87,10 @@ static ddblock_status cache_read(struct cache *cache, const struct aws_settings 
     if (code == ENOMEM) {
         return status_set(error, DDBLOCK_NO_MEMORY, "out of memory");
     }
+    if (small_file_lacks_descriptor(code)) {
+        return status_set(error, DDBLOCK_UNAVAILABLE, "the cached token of \"aws sso login\" %s",
+                          small_file_explain(code));
+    }
     if (code == ENOENT) {
         return no_token(login, "there is no token from \"aws sso login\"", error);
     }

@@ -316,9 +316,11 @@ static ddblock_status read_token(const struct sts_role *role, const char *path,
         code = token->size == 0 ? ENODATA : 0;
     }
     if (code != 0) {
-        return status_set(error, DDBLOCK_NO_CREDENTIALS, "%s: the token file %s %s", role->source,
-                          text_escape(escaped, sizeof(escaped), bytes_from_string(path)),
-                          code == ENODATA ? "is empty" : small_file_explain(code));
+        return status_set(
+            error, small_file_lacks_descriptor(code) ? DDBLOCK_UNAVAILABLE : DDBLOCK_NO_CREDENTIALS,
+            "%s: the token file %s %s", role->source,
+            text_escape(escaped, sizeof(escaped), bytes_from_string(path)),
+            code == ENODATA ? "is empty" : small_file_explain(code));
     }
     assert(token->data != NULL);
     token->data[token->size] = '\0';
