@@ -2,7 +2,7 @@
  *
  * One failure changes nothing: usually a single connection has died, and the known address still
  * works, even if the name server does not. If a lookup fails, the last address that worked is used,
- * much as in RFC 8767. docs/aws.md, "Bad networks". */
+ * much as in RFC 8767. docs/protocol.md, "Connections". */
 #ifndef NET_HTTP_CURL_HEALTH_H
 #define NET_HTTP_CURL_HEALTH_H
 

@@ -1,5 +1,5 @@
 /* rules.h - every decision of ddblock about the command's tree, as one function without system
- * calls. "How a job ends" in ddblock-run(1) describes them for users.
+ * calls. "How a job ends" in ddblock-run(1) and ddblock-signals(7) describe them for users.
  *
  *   signals.c   signals to ddblock, and the end of the command
  *   lease.c     the lock is about to be lost, is lost, or is held again
