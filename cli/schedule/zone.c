@@ -48,7 +48,8 @@ static bool needs_no_file(const char *value)
 static ddblock_status refuse(const char *flag, const char *source, const char *name,
                              enum zone_file file, ddblock_error *error)
 {
-    const char *cause = "is unknown; write it like Europe/Berlin or UTC";
+    const char *cause = "is unknown; write it like Europe/Berlin or UTC. Old names, such as "
+                        "US/Eastern, may need the package tzdata-legacy";
     char shown[ESCAPED_SIZE];
     char path[PATH_MAX];
 
@@ -125,6 +126,10 @@ void zone_name(const struct zone_visit *visit, const char *name, char ret_name[J
     if (name[0] == '\0') {
         name = visit->former != NULL ? visit->former : LOCAL_FILE;
         name += name[0] == ':' ? 1 : 0;
+    }
+    /* An empty TZ means UTC (tzset(3)), but without tzdata-legacy, glibc calls it "Universal". */
+    if (name[0] == '\0') {
+        name = "UTC";
     }
     if (name[0] == '/' && strstr(name, directory) == NULL &&
         readlink(name, link, sizeof(link) - 1) > 0) {

@@ -77,7 +77,7 @@ TEST_WITH(other_spellings_are_the_same_schedule, in_utc, NULL)
     assert_int_equal(id_of("@weekly"), id_of("CRON_TZ=Etc/UTC 0 0 * * 7"));
     assert_int_equal(id_of("*/20 * * * *"), id_of("40,0,20 0-23 1-31 * *"));
     assert_int_equal(id_of("0 3 * * *"), id_of("0 3 1-31 * mon"));
-    assert_int_equal(id_of("CRON_TZ=Asia/Calcutta @daily"), id_of("CRON_TZ=Asia/Kolkata @daily"));
+    assert_int_equal(id_of("CRON_TZ=Europe/Vatican @daily"), id_of("CRON_TZ=Europe/Rome @daily"));
     assert_int_not_equal(id_of("0 3 * * *"), id_of("0 4 * * *"));
     assert_int_not_equal(id_of("0 3 */2 * mon"), id_of("0 3 1-31/2 * mon"));
     assert_int_not_equal(id_of("@daily"), id_of("CRON_TZ=Europe/London @daily"));
