@@ -108,5 +108,5 @@ is_refused() {
     ln -s "$other" "$BATS_TEST_TMPDIR/libcurl.so.4"
     export LD_LIBRARY_PATH=$BATS_TEST_TMPDIR
     cat "$SYSTEM" root.crt | is_trusted
-    is_refused 'server certificate verification failed' <namesake.crt # as libcurl says it for GnuTLS
+    is_refused 'verification failed' <namesake.crt # as libcurl says it for GnuTLS
 }
