@@ -1,4 +1,4 @@
-# A job that runs in one of several clusters at a time. It gets its role through a web identity
+# A job that several clusters start, and one of them runs. It gets its role through a web identity
 # (IRSA): the service account names the role, and templates/iam-fail-open.json is the role's policy.
 #
 # First put the tool into the job's image. Download it as docs/install.md shows, and add this line
@@ -18,11 +18,13 @@ metadata:
   name: report
 spec:
   schedule: "*/10 * * * *"
+  timeZone: Etc/UTC
   # Within this cluster. Between clusters the lock prevents overlap.
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
-      backoffLimit: 0
+      # Any number of retries is safe: each waits for the lock, and runs the job unless it is done.
+      backoffLimit: 3
       template:
         spec:
           serviceAccountName: report
@@ -32,6 +34,16 @@ spec:
           containers:
             - name: report
               image: registry.example.com/report:1
+              # For the Pod Security level "restricted". Any user but root will do.
+              securityContext:
+                runAsNonRoot: true
+                runAsUser: 65532
+                runAsGroup: 65532
+                allowPrivilegeEscalation: false
+                capabilities:
+                  drop: [ALL]
+                seccompProfile:
+                  type: RuntimeDefault
               env:
                 - name: AWS_REGION
                   value: eu-west-1
@@ -40,12 +52,14 @@ spec:
                 # The job survives an outage of half a minute.
                 - name: DDBLOCK_LEASE
                   value: 1m
-              # Exit status 0 if another cluster is running the job: that is not a failure.
+              # --schedule repeats the schedule and timeZone above. --wait must outlast the job plus
+              # a lease. Do not add --conflict-exit-code=0: a busy lock may be that of a dead pod,
+              # and the Job would be Complete with its work unfinished.
               command:
                 - ddblock
                 - run
-                - --no-wait
-                - --conflict-exit-code=0
+                - "--schedule=CRON_TZ=UTC */10 * * * *"
+                - --wait=10m
                 - report
                 - --
                 - /usr/local/bin/report

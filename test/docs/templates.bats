@@ -56,8 +56,10 @@ setup() {
     for unit in report.service nightly.service; do
         command=$(sed -n 's#^ExecStart=/usr/local/bin/##p' "$ROOT/examples/systemd/$unit")
         command=${command/--table locks/--file locks.db}
+        command=${command/\/var\/lib\/prometheus\/node-exporter/.}
         run -0 bash -c "${command/\/usr\/local\/bin\/report/echo reported}"
         [ "$output" = reported ]
+        [ -s "${unit%.service}.prom" ]
     done
 }
 
@@ -93,14 +95,15 @@ setup() {
     [[ ${#lines[@]} -eq 1 && $output == mistyped.ts*backofLimit* ]]
 }
 
-@test "the CronJob's command works, and skips a run without failing" {
-    local words
-    mapfile -t words < <(sed -n '/command:/,$ s/^ *- //p' "$ROOT/examples/kubernetes/cronjob.yaml")
-    [ "${words[0]} ${words[1]}" = 'ddblock run' ]
+@test "the CronJob's command has its schedule, and does not succeed while the work is undone" {
+    local words file=$ROOT/examples/kubernetes/cronjob.yaml
+    mapfile -t words < <(sed -n '/command:/,$ s/^ *- //p' "$file" | tr -d '"')
+    [ "${words[*]:0:3}" = "ddblock run --schedule=CRON_TZ=UTC $(sed -n 's/^  schedule: "\(.*\)"/\1/p' "$file")" ]
+    grep -x '  timeZone: Etc/UTC' "$file"
     unset 'words[-1]'
+    run -75 ddblock run --file locks.db report -- \
+        env DDBLOCK_FILE="$PWD/locks.db" "${words[@]/#--wait=*/--wait=1s}" echo reported
+    run -3 env DDBLOCK_FILE="$PWD/locks.db" "${words[@]}" sh -c 'exit 3'
     run -0 env DDBLOCK_FILE="$PWD/locks.db" "${words[@]}" echo reported
     [ "$output" = reported ]
-    run -0 env DDBLOCK_FILE="$PWD/locks.db" ddblock run report -- \
-        env DDBLOCK_FILE="$PWD/locks.db" "${words[@]}" echo reported
-    [[ $output != *reported* ]]
 }

@@ -33,10 +33,6 @@ async function play(day, event)
     const waiter = await day.startCopy();
 
     await day.until("the second copy waits", () => waiter.wasAnswered || waiter.hasEnded || waiter.output.includes("waiting"));
-    if (day.recipe.skipsIfBusy)
-    {
-        await day.until("the second copy skips", () => waiter.hasEnded);
-    }
     const next = await EVENTS[event](day, holder, waiter);
     const lines = day.journal.length;
 
@@ -59,13 +55,13 @@ async function play(day, event)
 /** @param {Day} day @param {string} event */
 function checkPromises(day, event)
 {
-    const { overlaps, campaigns, skipsIfBusy, skipsIfDone } = day.recipe;
+    const { overlaps, campaigns, skipsIfDone } = day.recipe;
     const admitted = overlaps?.find(({ events }) => events.test(event));
 
     day.readJournal();
     for (const copy of day.copies.filter(copy => copy.hasSucceeded && !copy.noted("finishes")))
     {
-        const maySkip = skipsIfBusy || (skipsIfDone && day.copies.some(other => other.noted("finishes")));
+        const maySkip = skipsIfDone && day.copies.some(other => other.noted("finishes"));
 
         assertPromise((maySkip && !copy.noted("begins")) || (campaigns && copy.wasSignalled),
             `copy ${copy.name} has succeeded with its work unfinished`);

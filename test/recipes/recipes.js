@@ -12,7 +12,6 @@ const { block, edit, excerpt, go, java, native, node, python, read, script } = r
  * @property {boolean} [usesFile] Its locks are in a file, so it has no outages.
  * @property {boolean} [isContainer] All its processes die with the first one.
  * @property {boolean} [isStartedAgain] It waits briefly or not at all, and relies on its next start.
- * @property {boolean} [skipsIfBusy] It succeeds without working while another copy has the lock.
  * @property {boolean} [skipsIfDone] It succeeds without working once another copy has finished.
  * @property {boolean} [campaigns] It outlasts an outage, and succeeds if it resigns on SIGTERM.
  * @property {boolean} [restartsInOutage] It ends within 10 s of SIGTERM even in an outage, and can start in one.
@@ -32,6 +31,7 @@ const STEP = [/(printf\(|std::cout << )"step .*/, "if (!work_step(step)) return 
 function command(file, word)
 {
     return () => script(`exec ${excerpt(file, new RegExp(`ddblock run .*${word}.* -- .*`))}`
+        .replace("/var/lib/prometheus/node-exporter/", "")
         .replace(/ -- (echo|sh -c 'echo) .*/, " -- work"));
 }
 
@@ -40,7 +40,7 @@ const COMMAND_RECIPES = {
     cronjob: {
         build: () => script(`DDBLOCK_TABLE=locks DDBLOCK_LEASE=${excerpt(CRON_JOB, /(?<=DDBLOCK_LEASE\s+value: ).*/)} ` +
             `exec${excerpt(CRON_JOB, /(?<=command:)[^]*/).replace(/\s+- /g, " ")}`),
-        leaseMs: 60000, isContainer: true, isStartedAgain: true, skipsIfBusy: true
+        leaseMs: 60000, isContainer: true, skipsIfDone: true
     },
     schedule: { build: command("docs/jobs.md", "--wait 2h"), leaseMs: 60000, skipsIfDone: true },
     "nightly-service": {
