@@ -1,4 +1,5 @@
-/* alarm_story.js - plays a story of several days with the real tool, and asks promtool which alarms fire during it.
+/* alarm_story.js - plays a story of several days with the real tool, and asks promtool which alarms fire during it,
+ * and what the dashboard shows.
  *
  * The story has a clock of its own, in minutes, which only pass() moves. Meanwhile this file stands in for
  * node_exporter: it scrapes the files that the tool wrote, and adds the series "up" and "node_textfile_scrape_error".
@@ -18,6 +19,17 @@ const ROOT = path.join(__dirname, "../..");
 const RULES = path.join(ROOT, "templates/alarms.yml");
 const PROMTOOL = [...process.env.PATH.split(":"), path.join(ROOT, "build/tools/usr/bin")]
     .map(directory => path.join(directory, "promtool")).find(file => fs.existsSync(file));
+
+/* The panels that can turn red. Each names the alarm that it follows in its description. */
+const PANELS = require("../../templates/grafana-dashboard.json").panels
+    .filter(panel => panel.fieldConfig.defaults.thresholds)
+    .map(({ title, description, targets, fieldConfig }) => ({
+        title,
+        alarm: /Ddblock\w+/.exec(description)[0],
+        query: targets[0].expr,
+        isInstant: targets[0].instant,
+        red: fieldConfig.defaults.thresholds.steps.find(step => step.color === "red").value
+    }));
 
 /* The minutes between scrapes, and between evaluations of the rules. The shortest range in a rule needs two samples. */
 const STEP = 2;
@@ -165,7 +177,8 @@ class Story
         this.#add("node_textfile_scrape_error", "", machine, () => Math.min(errors, 1), minutes);
     }
 
-    /* Lets time pass. At its end exactly these alarms must fire; without a list, any may. */
+    /* Lets time pass. At its end exactly these alarms must fire; without a list, any may. A panel must then
+     * be red exactly where its alarm fires or is pending. */
     pass(minutes, alarms)
     {
         for (const machine of fs.readdirSync(path.join(this.#directory, "machines")))
@@ -181,6 +194,23 @@ class Story
         {
             this.#expect('ALERTS{alertstate="firing"}', alarms);
         }
+        for (const { alarm, query, red } of PANELS)
+        {
+            const [shown, raised] = [`(${query}) >= ${red}`, `ALERTS{alertname="${alarm}"}`];
+            const unless = "unless ignoring (alertname, alertstate, severity)";
+
+            this.#check(`(${shown} ${unless} ${raised}) or (${raised} ${unless} ${shown})`, []);
+        }
+    }
+
+    /** The panel with this title must now show that many green values.
+     * @param {string} title @param {number} count */
+    showsGreen(title, count)
+    {
+        const { query, red, isInstant } = PANELS.find(panel => panel.title === title);
+
+        assert.ok(isInstant, "a range query would keep showing series that have ended");
+        this.#check(`count((${query}) < ${red})`, [{ labels: "{}", value: count }]);
     }
 
     /* No other alarm may have fired at any time so far. */
@@ -191,11 +221,14 @@ class Story
 
     #expect(selector, alarms)
     {
-        this.#checks.push({
-            expr: `group by (alertname) (${selector})`,
-            eval_time: `${this.minute - STEP}m`,
-            exp_samples: alarms.map(alarm => ({ labels: `{alertname="Ddblock${alarm}"}`, value: 1 }))
-        });
+        this.#check(`group by (alertname) (${selector})`,
+            alarms.map(alarm => ({ labels: `{alertname="Ddblock${alarm}"}`, value: 1 })));
+    }
+
+    /** @param {string} expr @param {{labels: string, value: number}[]} samples */
+    #check(expr, samples)
+    {
+        this.#checks.push({ expr, eval_time: `${this.minute - STEP}m`, exp_samples: samples });
     }
 
     /* Has promtool check all that the story expects. Series that no rule names are left out, for speed. */

@@ -94,6 +94,8 @@ story("a service and its standby are silent through a deployment, until both are
     const restarted = await begin("a").shows(WAITING);
     s.pass(7 * HOUR);
     s.onlyEver([]);
+    s.showsGreen("Exit status of unresolved failures", 1);
+    s.showsGreen("Services", 1);
 
     await stop(restarted);
     await stop(standby);
@@ -144,6 +146,7 @@ story("a daily job moves between machines, fails, is no longer started, and is r
     await s.run("b", "report");
     s.pass(4 * HOUR);
     s.onlyEver([]);
+    s.showsGreen("Time since the last success", 1);
 
     await s.run("a", "report", [], "exit 3", 3);
     s.pass(10, ["JobFailed"]);
@@ -175,6 +178,7 @@ story("a monthly job is silent between its runs, and loud when it misses one", a
     await s.run("b", "invoices", options);
     await passExporting(s, 27 * HOUR);
     s.onlyEver([]);
+    s.showsGreen("Scheduled jobs", 1);
 
     setClockAhead(s, 45 * 24 * HOUR);
     await passExporting(s, 4, ["JobMissedPeriod"]);
