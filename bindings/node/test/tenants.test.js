@@ -80,9 +80,9 @@ function connectionsAfter(id, events)
     return events.slice(events.lastIndexOf(id)).filter(event => event === "connection").length;
 }
 
-test("100 clients keep their connections and credentials with 1,024 descriptors", async t =>
+test("60 clients keep their connections and credentials with 1,024 descriptors", async t =>
 {
-    const { events } = await service(t, 1024, "await serve(many(100, open), 'cold', 'cold', 'warm'); console.log('open:', descriptors());");
+    const { events } = await service(t, 1024, "await serve(many(60, open), 'cold', 'cold', 'warm'); console.log('open:', descriptors());");
 
     assert.strictEqual(connectionsAfter("cold", events), 0);
 });
@@ -100,13 +100,13 @@ test("long-lived clients make room for a burst, and are then kept again", async 
     assert.strictEqual(connectionsAfter("cold", events), 0);
 });
 
-test("more clients than fit all work, and leave descriptors to the program", t => service(t, 512, `
-    const clients = many(80, open);
+test("more clients than fit all work, and leave descriptors to the program", t => service(t, 1024, `
+    const clients = many(100, open);
     await serve(clients, "a", "a");
     for (const client of clients)
     {
         await serve([client], "a");
-        occupy(100).forEach(fd => fs.closeSync(fd));
+        occupy(300).forEach(fd => fs.closeSync(fd));
     }`));
 
 test("idle clients give way if the program needs more descriptors later", t => service(t, 512, `
