@@ -10,6 +10,7 @@ const { marshall, unmarshall } = require("./attributes.js");
 const { errorOf, warnOnce } = require("./errors.js");
 const { loadAddon } = require("./native.js");
 const { isSdk2, isSdk3, serviceOf } = require("./place.js");
+const { ABORTABLE_GET } = require("./poll.js");
 
 const SDK3 = "@aws-sdk/client-dynamodb";
 
@@ -36,8 +37,9 @@ function loadSdk3()
 }
 
 /* An error gets the number of tries in the place where SDK 3 has it, for isInDoubt in own-client.js. */
-async function resultOfSdk2(request)
+async function resultOfSdk2(request, options)
 {
+    options?.abortSignal.addEventListener("abort", () => request.abort());
     try
     {
         return await request.promise();
@@ -52,21 +54,22 @@ async function resultOfSdk2(request)
     }
 }
 
-/* Returns a function that sends a request of DynamoDB's own API, such as "getItem", and resolves to the reply. */
+/* Returns a function that sends a request of DynamoDB's own API, such as "getItem", and resolves to the reply. Its
+ * optional last argument is { abortSignal }, as in SDK 3. */
 function senderOf(service)
 {
     if (isSdk2(service))
     {
-        return (operation, request) => resultOfSdk2(service[operation](request));
+        return (operation, request, options) => resultOfSdk2(service[operation](request), options);
     }
     if (typeof service.getItem === "function")
     {
-        return (operation, request) => service[operation](request);
+        return (operation, request, ...options) => service[operation](request, ...options);
     }
     const sdk = loadSdk3();
     const commands = { getItem: sdk.GetItemCommand, putItem: sdk.PutItemCommand, deleteItem: sdk.DeleteItemCommand };
 
-    return (operation, request) => service.send(new commands[operation](request));
+    return (operation, request, ...options) => service.send(new commands[operation](request), ...options);
 }
 
 /* Adds the current time to each write of a fail-open lock, as the library does. Waiters need that time to see that a
@@ -82,14 +85,21 @@ function withTime(request)
 function documentClientOf(service)
 {
     const send = senderOf(service);
-    const method = operation => callbackify(async request =>
+    const method = operation => callbackify(request => call(operation, request));
+
+    async function call(operation, request, ...options)
     {
-        const { Item } = await send(operation, marshall(withTime(request)));
+        const { Item } = await send(operation, marshall(withTime(request)), ...options);
 
         return { Item: Item && unmarshall(Item) };
-    });
+    }
 
-    return { get: method("getItem"), put: method("putItem"), delete: method("deleteItem") };
+    return {
+        get: method("getItem"),
+        put: method("putItem"),
+        delete: method("deleteItem"),
+        [ABORTABLE_GET]: (request, abortSignal) => call("getItem", request, { abortSignal })
+    };
 }
 
 /* If dynamodb is an AWS SDK client and the addon cannot be loaded, returns a wrapper that sends the requests through

@@ -9,6 +9,13 @@ const requests = require("./requests.js");
 const POLL_MS_MIN = 50;
 const POLL_MS_MAX = 500;
 
+/* After a failed read, the table may be throttled. More reads would use up its capacity and the SDK's retry quota, which
+ * heartbeats need. */
+const POLL_MS_AFTER_FAILURE = 30000;
+
+/* Names a method like get that takes an AbortSignal and returns a promise. Only the clients of fallback.js have it. */
+const ABORTABLE_GET = Symbol("abortable get");
+
 /* The release of a fail-open lock keeps its item. If somebody has deleted that, the holder may still be working. */
 function isReleased(config, item)
 {
@@ -17,10 +24,14 @@ function isReleased(config, item)
 
 /* Resolves to the reply, or to undefined if the read fails or throws. That must not end the wait: the IAM policy or the
  * mock of a fail-closed client need not allow reads. */
-function look(config)
+function look(config, signal)
 {
-    return new Promise(resolve => config.dynamodb.get(requests.look(config), (error, data) => resolve(error ? undefined : data)))
-        .catch(() => undefined);
+    const { dynamodb } = config;
+    const request = requests.look(config);
+    const reply = Object.hasOwn(dynamodb, ABORTABLE_GET) ? dynamodb[ABORTABLE_GET](request, signal)
+        : new Promise(resolve => dynamodb.get(request, (error, data) => resolve(error ? undefined : data)));
+
+    return reply.catch(() => undefined);
 }
 
 /** Reads the lock until it has been released.
@@ -31,6 +42,7 @@ function pollForRelease(config, found)
 {
     let isStopped = false;
     let timer;
+    let reading; /* aborts the read that is under way, which would otherwise keep the process alive */
 
     /* Each pause is shortened at random, so that waiters do not all find the lock free at once. */
     function schedule(periodMs, spentMs)
@@ -41,15 +53,18 @@ function pollForRelease(config, found)
     async function poll(periodMs)
     {
         const sentMs = performance.now();
-        const reply = await look(config);
 
+        reading = new AbortController();
+        const reply = await look(config, reading.signal);
+
+        reading = undefined;
         if (reply && isReleased(config, reply.Item))
         {
             soon(() => isStopped || found(reply.Item));
         }
         else if (!isStopped)
         {
-            schedule(Math.min(2 * periodMs, POLL_MS_MAX), performance.now() - sentMs);
+            schedule(reply ? Math.min(2 * periodMs, POLL_MS_MAX) : POLL_MS_AFTER_FAILURE, performance.now() - sentMs);
         }
     }
 
@@ -58,7 +73,8 @@ function pollForRelease(config, found)
     {
         isStopped = true;
         clearTimeout(timer);
+        reading?.abort();
     };
 }
 
-module.exports = { POLL_MS_MAX, pollForRelease };
+module.exports = { ABORTABLE_GET, POLL_MS_MAX, pollForRelease };

@@ -112,6 +112,30 @@ for (const [name, make] of Object.entries({
             assert.strictEqual(await warningOf(sort, tries), ""); /* Now the lock is only busy. */
         }
     });
+
+    test(`${name}: the end of a wait aborts a poll that has no reply`, { timeout: 30000 }, async t =>
+    {
+        const stop = new AbortController();
+        let closed;
+        const server = require("http").createServer((request, reply) =>
+        {
+            if (request.resume().headers["x-amz-target"].endsWith("PutItem"))
+            {
+                reply.writeHead(400).end('{"__type":"ConditionalCheckFailedException"}');
+                return;
+            }
+            closed = new Promise(resolve => reply.on("close", resolve));
+            stop.abort();
+        });
+
+        t.after(() => server.close().closeAllConnections());
+        await new Promise(resolve => server.listen(0, "127.0.0.1", resolve));
+        const dynamodb = make(`http://127.0.0.1:${server.address().port}`, 3);
+
+        await assert.rejects(new bare.FailClosed({ ...TABLE, dynamodb, acquirePeriodMs: 60000 })
+            .acquireLock({ id: name, sort: 0 }, { waitMs: Infinity, signal: stop.signal }), { name: "AbortError" });
+        await closed;
+    });
 }
 
 for (const platform of ["darwin", "win32"])

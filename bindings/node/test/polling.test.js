@@ -96,6 +96,14 @@ for (const [name, later] of Object.entries({ "a dead holder": () => HELD, "a del
     });
 }
 
+test("polls pause after one has failed", async t =>
+{
+    let failures = 0;
+
+    await waitFor(t, { waitMs: 4000 }, ms => (ms === 0 ? HELD : assert.fail(`failure ${++failures}`)));
+    assert.strictEqual(failures, 1);
+});
+
 test("losing the race for a released lock does not move the end of the pause", async t =>
 {
     const released = { ...HELD, guid: "released", leaseDurationMs: 1 };
