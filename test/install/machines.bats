@@ -22,6 +22,7 @@ flags_with() {
     [ "$(flags_with)" = ' -O2 -D_FORTIFY_SOURCE=2' ]
     [ "$(flags_with -DCMAKE_C_FLAGS=-D_FORTIFY_SOURCE=3)" = ' -D_FORTIFY_SOURCE=3 -O2' ]
     [ "$(flags_with -DCMAKE_C_FLAGS=-O1)" = ' -O1' ]
+    [ "$(flags_with -DCMAKE_C_FLAGS=-fprofile-arcs)" = '' ]
     [ "$(flags_with -DCMAKE_C_FLAGS= -DCMAKE_BUILD_TYPE=Debug)" = '' ]
 }
 
