@@ -160,12 +160,15 @@ TEST_WITH(a_throttled_request_is_retried_after_the_delay_that_dynamodb_asks_for,
     const struct instant began = now;
 
     fake_source_give(f->source, "AKID", -1, NULL);
+    ms_a_look = 0; /* Another thread fetches the keys, in real time. */
+    answer(f, plain, "{}", 1);
+    assert_int_equal(send(f), DDBLOCK_OK);
     ms_a_look = 100;
     throttled.status = 400;
     throttled.retry_after_ms = 5000;
     answer(f, throttled, FAULT("ThrottlingException"), TRIES_DEFAULT);
     assert_int_equal(send(f), DDBLOCK_THROTTLED);
-    assert_int_equal(f->http->sent_count, TRIES_DEFAULT);
+    assert_int_equal(f->http->sent_count, 1 + TRIES_DEFAULT);
     assert_true(duration_to_ms(instant_until(began, now)) >= 3 * 5000);
     assert_false(f->call.in_doubt);
     ms_a_look = 10;
