@@ -234,8 +234,8 @@ static void end_or_repeat(struct client *client, struct transfer *transfer, CURL
     }
     (void)curl_multi_remove_handle(client->multi, transfer->easy);
     if (again) {
-        if (route_prepare(transfer) &&
-            curl_multi_add_handle(client->multi, transfer->easy) == CURLM_OK) {
+        if (route_prepare(transfer)) {
+            start(client, transfer);
             return;
         }
         transfer_fail_unsent(transfer);

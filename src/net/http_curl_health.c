@@ -52,20 +52,47 @@ static void begin_probe(struct http_health *health, struct http_plan *plan,
     }
 }
 
-/* After a timeout, the last address may well be dead. It then gets only a fifth of the request's
- * time beyond what it needed before, so that the name is soon looked up again. */
+/* After a timeout, the last address gets little more time than it needed before, so that the name
+ * is looked up several more times before the lock is at risk. */
+static long glance_ms(const struct http_health *health, const struct http_request *request,
+                      struct instant now)
+{
+    long more_ms = ms_until(now, request->give_up_at) / 5;
+
+    if (request->search_until.ns != 0 && ms_until(now, request->search_until) / 3 < more_ms) {
+        more_ms = ms_until(now, request->search_until) / 3;
+    }
+    return health->handshake_ms + more_ms;
+}
+
 static void fall_back(struct http_health *health, struct http_plan *plan, struct instant now)
 {
     plan->falls_back = true;
     plan->address_age_s = ADDRESS_AGE_S; /* the address reaches libcurl through its cache */
     plan->connect_timeout_ms = CONNECT_TIMEOUT_MS;
     if (health->unconnected) {
-        limit_connecting(plan, health->handshake_ms + ms_until(plan->began, plan->give_up_at) / 5);
+        limit_connecting(plan, plan->glance_ms);
+    }
+    if (health->address_hung) {
+        struct duration with_reply = duration_from_ms(plan->glance_ms + health->handshake_ms);
+
+        plan->give_up_at = instant_min(plan->give_up_at, instant_add(now, with_reply));
     }
     health->fell_back = true;
     if (instant_is_never(health->look_up_at)) {
         health->look_up_at = instant_add(now, duration_from_ms(LOOKUP_PAUSE_MS));
     }
+}
+
+/* If the last address answers with errors, a request that has time for a slow lookup uses that
+ * time. */
+static bool skips_lookup(const struct http_health *health, const struct http_plan *plan,
+                         struct instant now)
+{
+    bool prefers_lookup = health->server_error && plan->connect_timeout_ms > CONNECT_TIMEOUT_MS;
+
+    return instant_is_never(health->look_up_at) ||
+           (instant_before(now, health->look_up_at) && !prefers_lookup);
 }
 
 struct http_plan http_health_plan(struct http_health *health, const struct http_request *request,
@@ -77,6 +104,7 @@ struct http_plan http_health_plan(struct http_health *health, const struct http_
         .began = now,
         .give_up_at = request->give_up_at,
         .connect_timeout_ms = CONNECT_TIMEOUT_MS,
+        .glance_ms = glance_ms(health, request, now),
         .address_age_s = failing ? FAILING_ADDRESS_AGE_S : ADDRESS_AGE_S,
         .probe = failing && health->server_error && !instant_before(now, health->probe_at),
         .failures = health->failures,
@@ -96,7 +124,7 @@ struct http_plan http_health_plan(struct http_health *health, const struct http_
     }
     if (plan.probe) {
         begin_probe(health, &plan, request, now);
-    } else if (instant_before(now, health->look_up_at)) {
+    } else if (skips_lookup(health, &plan, now)) {
         fall_back(health, &plan, now);
     } else if (health->look_up_at.ns != 0 && request->search_until.ns != 0) {
         /* This lookup may hang as well, so leave time for the last address. */
@@ -181,6 +209,8 @@ bool http_health_record(struct http_health *health, const struct http_plan *plan
     if (plan->failures >= health->failures && health->failures < FAILING_FROM) {
         health->failures++;
     }
+    health->address_hung |=
+        plan->falls_back && ending == HTTP_ENDING_BROKEN && !instant_before(now, plan->give_up_at);
     note_failure(health, plan, ending);
     return false;
 }

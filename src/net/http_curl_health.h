@@ -25,6 +25,7 @@ struct http_health {
     bool unconnected;       /* one of them ran out of time before it had a connection */
     bool unresolved;        /* the last one ended as HTTP_ENDING_UNRESOLVED */
     bool fell_back;         /* one of them used the last address, which libcurl may have cached */
+    bool address_hung;      /* one of those was sent, and timed out */
     bool server_error;      /* one of them ended as HTTP_ENDING_SERVER_ERROR */
     int64_t probe_pause_ms; /* the pause after the latest probe; 0 before the first */
     /* After a lookup has hung, requests use the last address without a lookup until then. Zero:
@@ -41,6 +42,7 @@ struct http_plan {
     struct instant began;
     struct instant give_up_at;
     long connect_timeout_ms;
+    long glance_ms;      /* the time for a last address that may well be dead */
     long address_age_s;  /* the result of an older name lookup is not used */
     bool probe;          /* it opens a new connection, in search of a server that works */
     bool looks_up_again; /* its first name lookup has failed */

@@ -103,12 +103,24 @@ static long handshake_ms(CURL *easy)
     return ready_us > resolved_us ? (long)((ready_us - resolved_us) / 1000) : 0;
 }
 
+/* True if the last address has answered, but not as DynamoDB does, for example as a load balancer
+ * whose service has moved. DynamoDB's errors have status 400 or 5xx:
+ * https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Programming.Errors.html. */
+static bool is_misdirected(const struct transfer *transfer)
+{
+    int status = transfer->reply.status;
+
+    return transfer->plan.falls_back && status >= 300 && status < 500 && status != 400;
+}
+
 void route_record(const struct transfer *transfer, CURLcode code)
 {
     struct http_origin *origin = transfer->origin;
     enum http_ending ending = failure_of(transfer, code);
 
-    if (transfer->reply.result == HTTP_REPLIED) {
+    if (is_misdirected(transfer)) {
+        http_curl_sockets_doubt(&origin->sockets, clock_now());
+    } else if (transfer->reply.result == HTTP_REPLIED) {
         ending = transfer->reply.status < 500 ? HTTP_ENDING_GOOD : HTTP_ENDING_SERVER_ERROR;
         if (transfer->opened_socket) {
             origin->health.handshake_ms = handshake_ms(transfer->easy);

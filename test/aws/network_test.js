@@ -86,6 +86,12 @@ const CONDITIONS = {
     "an aged connection closes, and lookups hang": { aged: true, later: { connections: "closed", ...NO_ANSWERS } },
     "the same with many locks": { aged: true, flags: MANY, later: { connections: "closed", ...NO_ANSWERS } },
     "an aged address moves, and a lookup is lost": { aged: true, later: { connections: "closed", ...MOVED, lostLookups: 1 } },
+    "an aged address answers 404, and lookups fail for a moment": {
+        aged: true, later: { connections: "closed", ...SICK, oldErrorStatus: 404, failedLookups: 4 }
+    },
+    "an aged address hangs, and lookups fail for a while": {
+        aged: true, later: { connections: "closed", fronts: ["new"], oldHangs: true, failedLookups: 8 }
+    },
     "the promised outage, with a lease of a minute": { lease: 60, later: { outageMs: promisedMs("1 min") } },
     "the address moves, and the first name server dies": { lease: 60, faults: { nameServers: 2 }, later: { ...MOVED, ...FIRST_DEAD } },
     "a container is stopped while a heartbeat tries to connect": { lease: 60, later: { down: true }, seconds: 28, stopped: true, status: 143 },

@@ -33,7 +33,9 @@ const HEALTHY = {
     keysHandshakeMs: 0, /* these two are for STS and SSO */
     keysReplyMs: 0,
     oldDead: false, /* the old front drops all packets */
-    oldErrors: 0, /* it answers so many requests with HTTP 500 */
+    oldErrors: 0, /* it answers so many requests with an error */
+    oldErrorStatus: 500,
+    oldHangs: false, /* it reads requests, and never answers */
     oldResets: 0, /* it closes the connection instead of answering so many requests */
     oldStranger: false, /* it has a trusted certificate for another name */
     down: false, /* all packets are dropped, including lookups */
@@ -231,6 +233,10 @@ class BadNetwork
             this.change({ down: true, outageMs: 0 });
             return;
         }
+        if (name === "old" && this.faults.oldHangs)
+        {
+            return;
+        }
         if (name === "old" && this.faults.oldResets-- > 0)
         {
             response.destroy();
@@ -242,7 +248,7 @@ class BadNetwork
         }
         else if (name === "old" && this.faults.oldErrors-- > 0)
         {
-            reply = { status: 500, body: '{"__type":"InternalServerError"}' };
+            reply = { status: this.faults.oldErrorStatus, body: '{"__type":"InternalServerError"}' };
         }
         else
         {

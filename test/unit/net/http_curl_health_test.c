@@ -150,3 +150,28 @@ TEST(lookups_pause_after_one_has_hung_unless_the_last_address_is_silent)
     (void)http_health_record(&health, &plan, HTTP_ENDING_UNCONNECTED, at(9500));
     assert_false(begin(&health, 9500).falls_back);
 }
+
+TEST(a_last_address_that_has_hung_leaves_time_for_more_lookups)
+{
+    struct http_health health = {.knows_address = true};
+    struct http_plan plan = {.falls_back = true};
+    struct http_request request = {.give_up_at = at(2000), .search_until = at(600)};
+
+    (void)http_health_record(&health, &plan, HTTP_ENDING_BROKEN, at(0));
+    plan = http_health_plan(&health, &request, at(0));
+    assert_true(http_health_replan(&health, &plan, HTTP_ENDING_UNRESOLVED, at(0)));
+    assert_true(http_health_replan(&health, &plan, HTTP_ENDING_UNRESOLVED, at(0)));
+    assert_int_equal(plan.give_up_at.ns, at(200).ns);
+}
+
+TEST(a_last_address_that_answers_with_errors_does_not_delay_a_patient_lookup)
+{
+    struct http_health health = {.knows_address = true};
+    struct http_plan plan;
+
+    end_twice(&health, HTTP_ENDING_SERVER_ERROR);
+    plan = begin(&health, 0);
+    assert_true(http_health_replan(&health, &plan, HTTP_ENDING_LOOKUP_HUNG, at(2000)));
+    (void)http_health_record(&health, &plan, HTTP_ENDING_SERVER_ERROR, at(2000));
+    assert_int_equal(begin(&health, 2000).connect_timeout_ms, 5800);
+}
