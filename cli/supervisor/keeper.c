@@ -160,13 +160,14 @@ static bool terminal_stopped_group(const struct shared *shared, pid_t child, int
     return WIFSTOPPED(status) && WSTOPSIG(status) != SIGSTOP && getpgid(child) == shared->command;
 }
 
-/* True if the command ignores the signal, and has not just inherited that. */
-static bool chose_to_ignore(const struct shared *shared, int signal)
+/* This must be read before the command is reaped. See command_keeps_sigint in supervisor.c. */
+static void note_ignored_signals(struct shared *shared)
 {
-    struct sigaction own = {0};
+    pid_t command = shared->tree.command;
 
-    return sigaction(signal, NULL, &own) == 0 && own.sa_handler != SIG_IGN &&
-           process_ignores_signal(shared->tree.command, signal);
+    shared->ignored_ttou = process_ignores_signal(command, SIGTTOU);
+    shared->ignored_keys =
+        process_ignores_signal(command, SIGTSTP) && process_ignores_signal(command, SIGQUIT);
 }
 
 /* Reaps the children that have ended, and tells ddblock. Exits if the whole tree is gone. */
@@ -189,8 +190,7 @@ static void reap(const struct keeper *keeper)
             break;
         }
         if (info.si_pid == shared->command && !ended && info.si_status == EXIT_SIGNAL + SIGINT) {
-            shared->ignored_tstp = chose_to_ignore(shared, SIGTSTP);
-            shared->ignored_ttou = chose_to_ignore(shared, SIGTTOU);
+            note_ignored_signals(shared);
         }
         shared->tree.reaped++;
         child = waitpid(info.si_pid, &status, WNOHANG | WUNTRACED | WCONTINUED);

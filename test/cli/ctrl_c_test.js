@@ -24,14 +24,14 @@ const CALLERS = {
     "dash, with two locks": { line: `dash -c '${STEPS}'`, locks: ["outer", "inner"] },
     "dash, in a pipeline": { line: "dash -c './first | cat; ./next'", only: /^(dies|exits)/ },
     /* An interactive bash leaves these signals ignored inside $(…). */
-    "dash, without job control signals": { line: `env --ignore-signal=TSTP,TTIN,TTOU dash -c '${STEPS}'`, only: /^(dies|exits)/ }
+    "dash, without job control signals": { line: `env --ignore-signal=TSTP,TTIN,TTOU dash -c '${STEPS}'` }
 };
 
 /* Each of the keys is typed after another "ready>". The manual states the limit: the caller does not get that ^C. */
 const COMMANDS = {
     "dies of it": { line: "perl work", keys: [CTRL_C] },
     "exits with 130": { line: "perl work 130", keys: [CTRL_C] },
-    "exits with 130, and ignores ^Z": { line: "env --ignore-signal=TSTP perl work 130", keys: [CTRL_C] },
+    "exits with 130, and ignores ^Z": { line: "env --ignore-signal=TSTP,TTOU perl work 130", keys: [CTRL_C] },
     "exits with 130 under timeout": { line: "timeout 4 perl work 130", keys: [CTRL_C] },
     "exits with 130 without ^C": { line: "dash -c 'exit 130'", keys: [] },
     "gets SIGINT from timeout": { line: "timeout --preserve-status --signal INT 0.5 sleep 60", keys: [] },
