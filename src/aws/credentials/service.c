@@ -21,6 +21,8 @@ enum {
     /* STS answers within a few hundred milliseconds, so after this timeout a retry is more likely
      * to succeed than further waiting. */
     TIMEOUT_MS = 10000,
+    /* An optional request is repeated only if it has failed this quickly. */
+    OPTIONAL_RETRIES_MS = 1000,
 };
 
 struct retries {
@@ -114,7 +116,7 @@ static enum http_result fetch(const struct aws_settings *settings, struct http_f
                               struct retries retries, struct http_fetched *ret_reply,
                               struct buffer *body, ddblock_error *error)
 {
-    struct instant unreachable_at = instant_add(clock_now(), duration_from_ms(UNREACHABLE_MS));
+    struct instant began = clock_now();
     enum http_result result;
 
     attempt.cancelled = &settings->closing;
@@ -123,12 +125,15 @@ static enum http_result fetch(const struct aws_settings *settings, struct http_f
     result = http_fetch(&attempt, ret_reply, body, error);
     attempt.connect_timeout_ms = retries.connect_timeout_ms;
     for (int tried = 1; tried < retries.tries && !atomic_load(&settings->closing); tried++) {
+        int64_t spent_ms = duration_to_ms(instant_until(began, clock_now()));
+
         if (result == HTTP_REPLIED ? !is_worth_a_retry(ret_reply->status, body)
                                    : error->status == DDBLOCK_NO_MEMORY) {
             break;
         }
-        if ((result == HTTP_IN_DOUBT && retries.use == AWS_SERVICE_SINGLE_USE) ||
-            (result == HTTP_NOT_SENT && instant_before(unreachable_at, clock_now()))) {
+        if ((result == HTTP_IN_DOUBT && retries.use != AWS_SERVICE_REPEATABLE) ||
+            (result == HTTP_NOT_SENT && spent_ms > UNREACHABLE_MS) ||
+            (retries.use == AWS_SERVICE_OPTIONAL && spent_ms > OPTIONAL_RETRIES_MS)) {
             break;
         }
         wait_before(tried);
@@ -153,8 +158,9 @@ enum http_result aws_service_call(const struct aws_settings *settings,
                                   struct http_fetched *ret_reply, struct buffer *body,
                                   ddblock_error *error)
 {
-    int tries = use == AWS_SERVICE_OPTIONAL ? 1 : AWS_SERVICE_TRIES;
-    struct retries retries = {tries, use, RETRY_CONNECT_TIMEOUT_MS};
+    bool optional = use == AWS_SERVICE_OPTIONAL;
+    struct retries retries = {AWS_SERVICE_TRIES, use,
+                              optional ? CONNECT_TIMEOUT_MS : RETRY_CONNECT_TIMEOUT_MS};
     struct http_fetch first = *request;
 
     first.connect_timeout_ms = CONNECT_TIMEOUT_MS;
