@@ -164,9 +164,6 @@ struct machine {
     uint8_t dead_slot;   /* a slot that we may soon take over, as its holder looks dead; 0: none */
     bool long_dead;      /* that holder has been silent for two leases */
     uint8_t silent_slot; /* a slot whose holder looks dead, however long its lease is; 0: none */
-    uint64_t renewed_slots; /* bit N: this acquisition has seen slot N change; only for messages */
-
-    struct queue_place queue;
 
     bool observing; /* the item in seen is held, and we are timing its lease */
     /* The timeout has passed or the attempts are used up, but the acquisition still waits for the
@@ -178,6 +175,9 @@ struct machine {
     struct instant take_over_at;
     struct instant holder_since; /* when the current holder was first seen */
     struct instant poll_at;
+    uint64_t renewed_slots; /* bit N: we have seen slot N change; only messages depend on it */
+
+    struct queue_place queue;
 
     /* While held. */
     uint64_t token;
@@ -204,8 +204,8 @@ struct machine {
     bool release_in_doubt;
     bool giving_back;      /* the release cleans up after an acquisition that was given up */
     bool origin_in_doubt;  /* that acquisition does not know whether its take-over was applied */
-    ddblock_status result; /* the result of that acquisition */
     bool may_stay_held;    /* the store has not confirmed the release of a fail-closed lock */
+    ddblock_status result; /* the result of that acquisition */
     uint32_t sweeps;       /* deletes sent so far; the delay between them grows */
 
     uint64_t moves; /* a bit for each row of states.c that was used; for tests and debugging */
