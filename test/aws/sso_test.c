@@ -5,7 +5,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "support/credentials_case.h"
+#include "wire/timestamp.h"
 
 /* printf %s NAME | sha1sum */
 #define SESSION_FILE ".aws/sso/cache/0ad374308c5a4e22f723adf10145eafad7c4031c.json"
@@ -188,6 +190,25 @@ TEST(a_renewal_that_may_work_later)
     case_expect_failed(&c, DDBLOCK_NO_CREDENTIALS,
                        "cannot be renewed: the endpoint of sso_oidc from");
     case_expect_requests(&c, 4);
+    case_end(&c);
+}
+
+TEST(the_renewal_of_a_valid_token_is_retried_after_a_quick_failure)
+{
+    struct credentials_case c;
+    char soon[TIMESTAMP_SIZE];
+    char cache[1024];
+
+    case_begin(&c);
+    case_reply(&c, 503, MARK);
+    case_reply(&c, 200, "{\"accessToken\":\"" MARK ".new\",\"expiresIn\":3600}");
+    case_reply(&c, 200, GOOD);
+    begin(&c, SESSION);
+    (void)timestamp_write(clock_wall_ms() + 180000, soon);
+    (void)snprintf(cache, sizeof(cache), CACHE("%s"), soon);
+    case_write(&c, SESSION_FILE, cache);
+    case_expect_found(&c, "ID", KEY, TOKEN, INT64_C(1795595400000), SOURCE);
+    case_expect_request(&c, 2, "\r\nx-amz-sso_bearer_token: " MARK ".new\r\n");
     case_end(&c);
 }
 

@@ -33,8 +33,7 @@ enum http_result aws_service_fetch(const struct aws_settings *settings,
 enum aws_service_use {
     AWS_SERVICE_REPEATABLE,
     AWS_SERVICE_SINGLE_USE, /* not repeated if it was sent and got no reply */
-    AWS_SERVICE_OPTIONAL,   /* nor after a slow failure, since the caller can do without a
-                               reply */
+    AWS_SERVICE_OPTIONAL,   /* nor after a slow failure: the caller can do without it */
 };
 
 /* Like aws_service_fetch(), for STS and SSO, which are across the network. It chooses the number of
