@@ -29,6 +29,16 @@ static long ms_until(struct instant now, struct instant end)
     return (long)duration_to_ms(instant_until(now, end));
 }
 
+static long search_ms(const struct http_plan *plan)
+{
+    return ms_until(plan->began, plan->search_until);
+}
+
+static bool is_patient(const struct http_plan *plan)
+{
+    return plan->connect_timeout_ms > CONNECT_TIMEOUT_MS;
+}
+
 /* libcurl takes a timeout of 0 as five minutes:
  * https://curl.se/libcurl/c/CURLOPT_CONNECTTIMEOUT_MS.html. */
 static void limit_connecting(struct http_plan *plan, long timeout_ms)
@@ -38,8 +48,7 @@ static void limit_connecting(struct http_plan *plan, long timeout_ms)
     }
 }
 
-static void begin_probe(struct http_health *health, struct http_plan *plan,
-                        const struct http_request *request, struct instant now)
+static void begin_probe(struct http_health *health, struct http_plan *plan)
 {
     health->probe_at = plan->give_up_at;
     if (health->probe_pause_ms == 0) {
@@ -47,20 +56,19 @@ static void begin_probe(struct http_health *health, struct http_plan *plan,
     } else if (health->probe_pause_ms < PROBE_PAUSE_MS_MAX) {
         health->probe_pause_ms *= 2;
     }
-    if (request->search_until.ns != 0) {
-        limit_connecting(plan, ms_until(now, request->search_until));
+    if (plan->search_until.ns != 0) {
+        limit_connecting(plan, search_ms(plan));
     }
 }
 
 /* After a timeout, the last address gets little more time than it needed before, so that the name
  * is looked up several more times before the lock is at risk. */
-static long glance_ms(const struct http_health *health, const struct http_request *request,
-                      struct instant now)
+static long short_try_ms(const struct http_health *health, const struct http_plan *plan)
 {
-    long more_ms = ms_until(now, request->give_up_at) / 5;
+    long more_ms = ms_until(plan->began, plan->give_up_at) / 5;
 
-    if (request->search_until.ns != 0 && ms_until(now, request->search_until) / 3 < more_ms) {
-        more_ms = ms_until(now, request->search_until) / 3;
+    if (plan->search_until.ns != 0 && search_ms(plan) / 3 < more_ms) {
+        more_ms = search_ms(plan) / 3;
     }
     return health->handshake_ms + more_ms;
 }
@@ -71,10 +79,11 @@ static void fall_back(struct http_health *health, struct http_plan *plan, struct
     plan->address_age_s = ADDRESS_AGE_S; /* the address reaches libcurl through its cache */
     plan->connect_timeout_ms = CONNECT_TIMEOUT_MS;
     if (health->unconnected) {
-        limit_connecting(plan, plan->glance_ms);
+        limit_connecting(plan, short_try_ms(health, plan));
     }
-    if (health->address_hung) {
-        struct duration with_reply = duration_from_ms(plan->glance_ms + health->handshake_ms);
+    if (health->address_hung && plan->search_until.ns != 0) {
+        struct duration with_reply =
+            duration_from_ms(2 * health->handshake_ms + search_ms(plan) / 2);
 
         plan->give_up_at = instant_min(plan->give_up_at, instant_add(now, with_reply));
     }
@@ -89,10 +98,18 @@ static void fall_back(struct http_health *health, struct http_plan *plan, struct
 static bool skips_lookup(const struct http_health *health, const struct http_plan *plan,
                          struct instant now)
 {
-    bool prefers_lookup = health->server_error && plan->connect_timeout_ms > CONNECT_TIMEOUT_MS;
+    bool prefers_lookup = health->server_error && is_patient(plan);
 
     return instant_is_never(health->look_up_at) ||
            (instant_before(now, health->look_up_at) && !prefers_lookup);
+}
+
+/* After one lookup has hung, the next must leave time for the last address. Only if that cannot be
+ * reached either does a patient request keep all its time. */
+static bool cuts_lookup_short(const struct http_health *health, const struct http_plan *plan)
+{
+    return health->lookup_hung && health->knows_address && plan->search_until.ns != 0 &&
+           (health->look_up_at.ns != 0 || !is_patient(plan));
 }
 
 struct http_plan http_health_plan(struct http_health *health, const struct http_request *request,
@@ -104,7 +121,7 @@ struct http_plan http_health_plan(struct http_health *health, const struct http_
         .began = now,
         .give_up_at = request->give_up_at,
         .connect_timeout_ms = CONNECT_TIMEOUT_MS,
-        .glance_ms = glance_ms(health, request, now),
+        .search_until = request->search_until,
         .address_age_s = failing ? FAILING_ADDRESS_AGE_S : ADDRESS_AGE_S,
         .probe = failing && health->server_error && !instant_before(now, health->probe_at),
         .failures = health->failures,
@@ -123,12 +140,11 @@ struct http_plan http_health_plan(struct http_health *health, const struct http_
         }
     }
     if (plan.probe) {
-        begin_probe(health, &plan, request, now);
+        begin_probe(health, &plan);
     } else if (skips_lookup(health, &plan, now)) {
         fall_back(health, &plan, now);
-    } else if (health->look_up_at.ns != 0 && request->search_until.ns != 0) {
-        /* This lookup may hang as well, so leave time for the last address. */
-        limit_connecting(&plan, health->handshake_ms + ms_until(now, request->search_until));
+    } else if (cuts_lookup_short(health, &plan)) {
+        limit_connecting(&plan, health->handshake_ms + search_ms(&plan));
     }
     return plan;
 }
@@ -149,6 +165,7 @@ static void note_failure(struct http_health *health, const struct http_plan *pla
         health->look_up_at = (struct instant){0};
     }
     health->unconnected |= ending == HTTP_ENDING_UNCONNECTED || ending == HTTP_ENDING_LOOKUP_HUNG;
+    health->lookup_hung |= ending == HTTP_ENDING_LOOKUP_HUNG;
     health->server_error |= ending == HTTP_ENDING_SERVER_ERROR;
     health->unresolved = ending == HTTP_ENDING_UNRESOLVED;
 }
@@ -209,8 +226,8 @@ bool http_health_record(struct http_health *health, const struct http_plan *plan
     if (plan->failures >= health->failures && health->failures < FAILING_FROM) {
         health->failures++;
     }
-    health->address_hung |=
-        plan->falls_back && ending == HTTP_ENDING_BROKEN && !instant_before(now, plan->give_up_at);
+    health->address_hung |= (plan->falls_back || plan->failures > 0) &&
+                            ending == HTTP_ENDING_BROKEN && !instant_before(now, plan->give_up_at);
     note_failure(health, plan, ending);
     return false;
 }

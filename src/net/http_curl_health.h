@@ -25,11 +25,13 @@ struct http_health {
     bool unconnected;       /* one of them ran out of time before it had a connection */
     bool unresolved;        /* the last one ended as HTTP_ENDING_UNRESOLVED */
     bool fell_back;         /* one of them used the last address, which libcurl may have cached */
-    bool address_hung;      /* one of those was sent, and timed out */
+    bool address_hung;      /* such a request, or a retry, was sent and timed out */
+    bool lookup_hung;       /* one of them ended as HTTP_ENDING_LOOKUP_HUNG */
     bool server_error;      /* one of them ended as HTTP_ENDING_SERVER_ERROR */
     int64_t probe_pause_ms; /* the pause after the latest probe; 0 before the first */
     /* After a lookup has hung, requests use the last address without a lookup until then. Zero:
-     * none has hung. INSTANT_NEVER: the next request sets the time. */
+     * none has hung, or that address could not be reached either. INSTANT_NEVER: the next request
+     * sets the time. */
     struct instant look_up_at;
 
     struct instant probe_at;
@@ -41,8 +43,8 @@ struct http_health {
 struct http_plan {
     struct instant began;
     struct instant give_up_at;
+    struct instant search_until; /* as in http_request */
     long connect_timeout_ms;
-    long glance_ms;      /* the time for a last address that may well be dead */
     long address_age_s;  /* the result of an older name lookup is not used */
     bool probe;          /* it opens a new connection, in search of a server that works */
     bool looks_up_again; /* its first name lookup has failed */

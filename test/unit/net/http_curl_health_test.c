@@ -161,7 +161,7 @@ TEST(a_last_address_that_has_hung_leaves_time_for_more_lookups)
     plan = http_health_plan(&health, &request, at(0));
     assert_true(http_health_replan(&health, &plan, HTTP_ENDING_UNRESOLVED, at(0)));
     assert_true(http_health_replan(&health, &plan, HTTP_ENDING_UNRESOLVED, at(0)));
-    assert_int_equal(plan.give_up_at.ns, at(200).ns);
+    assert_int_equal(plan.give_up_at.ns, at(300).ns);
 }
 
 TEST(a_last_address_that_answers_with_errors_does_not_delay_a_patient_lookup)
@@ -174,4 +174,15 @@ TEST(a_last_address_that_answers_with_errors_does_not_delay_a_patient_lookup)
     assert_true(http_health_replan(&health, &plan, HTTP_ENDING_LOOKUP_HUNG, at(2000)));
     (void)http_health_record(&health, &plan, HTTP_ENDING_SERVER_ERROR, at(2000));
     assert_int_equal(begin(&health, 2000).connect_timeout_ms, 5800);
+}
+
+TEST(a_lookup_in_an_outage_leaves_time_for_the_last_address)
+{
+    struct http_health health = {.knows_address = true};
+    struct http_request request = {.give_up_at = at(8000), .search_until = at(3900)};
+    struct http_plan plan = begin(&health, 0);
+
+    assert_true(http_health_replan(&health, &plan, HTTP_ENDING_LOOKUP_HUNG, at(2000)));
+    (void)http_health_record(&health, &plan, HTTP_ENDING_UNCONNECTED, at(3000));
+    assert_int_equal(http_health_plan(&health, &request, at(3000)).connect_timeout_ms, 900);
 }
