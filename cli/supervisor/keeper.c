@@ -160,14 +160,20 @@ static bool terminal_stopped_group(const struct shared *shared, pid_t child, int
     return WIFSTOPPED(status) && WSTOPSIG(status) != SIGSTOP && getpgid(child) == shared->command;
 }
 
-/* This must be read before the command is reaped. See command_keeps_sigint in supervisor.c. */
+/* This must be read before the command is reaped. See command_keeps_sigint in supervisor.c.
+ *
+ * An interactive shell ignores SIGTSTP and SIGQUIT. But inside $(…) at a prompt, every command
+ * inherits the first as ignored, and bash always ignores the second. There, SIGTERM tells a shell
+ * from a script (bash(1), "Signals"). */
 static void note_ignored_signals(struct shared *shared)
 {
     pid_t command = shared->tree.command;
+    struct sigaction own = {0};
+    bool inherited = sigaction(SIGTSTP, NULL, &own) == 0 && own.sa_handler == SIG_IGN;
 
     shared->ignored_ttou = process_ignores_signal(command, SIGTTOU);
-    shared->ignored_keys =
-        process_ignores_signal(command, SIGTSTP) && process_ignores_signal(command, SIGQUIT);
+    shared->was_interactive = process_ignores_signal(command, SIGTSTP) &&
+                              process_ignores_signal(command, inherited ? SIGTERM : SIGQUIT);
 }
 
 /* Reaps the children that have ended, and tells ddblock. Exits if the whole tree is gone. */

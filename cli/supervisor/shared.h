@@ -28,11 +28,11 @@ struct shared {
     atomic_int change; /* as in struct rules_event; ddblock resets it */
     atomic_int lapse;  /* an enum keeper_lapse; ddblock resets it */
     atomic_int wait_status;
-    atomic_bool ignored_ttou; /* the command exited with 130, and ignored SIGTTOU */
-    atomic_bool ignored_keys; /* the same for SIGTSTP and SIGQUIT */
-    atomic_bool ended;        /* the command has ended, and wait_status is valid */
-    atomic_bool gone;         /* the whole tree has ended, and the keeper exits */
-    atomic_bool froze;        /* the keeper has begun to freeze the tree at least once */
+    atomic_bool ignored_ttou;    /* the command exited with 130, and ignored SIGTTOU */
+    atomic_bool was_interactive; /* it also ignored what an interactive shell does */
+    atomic_bool ended;           /* the command has ended, and wait_status is valid */
+    atomic_bool gone;            /* the whole tree has ended, and the keeper exits */
+    atomic_bool froze;           /* the keeper has begun to freeze the tree at least once */
 
     struct witness_notes witness_notes;
     struct tree tree;

@@ -64,12 +64,12 @@ static enum foreground foreground_of(const struct supervisor *supervisor)
 
 /* True if the command, which has exited with 130, would have had its SIGINT to itself even without
  * a lock, in a process group of its own. Here it always has such a group, so we recognise these
- * commands by the signals that they ignore. An interactive shell takes the terminal, and ignores
- * SIGQUIT, SIGTSTP and SIGTTOU (bash(1), "Signals"). timeout(1) ignores only the last, and signals
- * its own group (coreutils, src/timeout.c), but leaves the terminal and so ^C to its caller. */
+ * commands by the signals that they ignore. Both kinds ignore SIGTTOU. An interactive shell takes
+ * the terminal. timeout(1) signals its own group (coreutils, src/timeout.c), but leaves the
+ * terminal and so ^C to its caller. */
 static bool command_keeps_sigint(const struct shared *shared)
 {
-    return shared->ignored_ttou && (shared->ignored_keys || !shared->witness_notes.ctrl_c);
+    return shared->ignored_ttou && (shared->was_interactive || !shared->witness_notes.ctrl_c);
 }
 
 static void ask_witness(struct supervisor *supervisor)
