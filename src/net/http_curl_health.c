@@ -104,14 +104,6 @@ static bool skips_lookup(const struct http_health *health, const struct http_pla
            (instant_before(now, health->look_up_at) && !prefers_lookup);
 }
 
-/* After one lookup has hung, the next must leave time for the last address. Only if that cannot be
- * reached either does a patient request keep all its time. */
-static bool cuts_lookup_short(const struct http_health *health, const struct http_plan *plan)
-{
-    return health->lookup_hung && health->knows_address && plan->search_until.ns != 0 &&
-           (health->look_up_at.ns != 0 || !is_patient(plan));
-}
-
 struct http_plan http_health_plan(struct http_health *health, const struct http_request *request,
                                   struct instant now)
 {
@@ -143,7 +135,8 @@ struct http_plan http_health_plan(struct http_health *health, const struct http_
         begin_probe(health, &plan);
     } else if (skips_lookup(health, &plan, now)) {
         fall_back(health, &plan, now);
-    } else if (cuts_lookup_short(health, &plan)) {
+    } else if (health->look_up_at.ns != 0 && plan.search_until.ns != 0) {
+        /* This lookup may hang as well, so leave time for the last address. */
         limit_connecting(&plan, health->handshake_ms + search_ms(&plan));
     }
     return plan;
@@ -156,10 +149,19 @@ static void pause_probes(struct http_health *health, struct instant now)
     health->probe_at = instant_add(now, duration_from_ms(pause_ms));
 }
 
+/* True if a lookup has hung, and the last address is now the better bet. If that has timed out
+ * before, it is probably dead or the whole network is down, so one short lookup does not decide. */
+static bool gives_up_on_lookup(const struct http_health *health, const struct http_plan *plan,
+                               enum http_ending ending)
+{
+    return ending == HTTP_ENDING_LOOKUP_HUNG &&
+           (!health->unconnected || health->lookup_hung || is_patient(plan));
+}
+
 static void note_failure(struct http_health *health, const struct http_plan *plan,
                          enum http_ending ending)
 {
-    if (ending == HTTP_ENDING_LOOKUP_HUNG && health->knows_address) {
+    if (health->knows_address && gives_up_on_lookup(health, plan, ending)) {
         health->look_up_at = INSTANT_NEVER;
     } else if (!health->knows_address || (ending == HTTP_ENDING_UNCONNECTED && plan->falls_back)) {
         health->look_up_at = (struct instant){0};
@@ -181,8 +183,9 @@ static bool has_time_for_another_way(const struct http_health *health, const str
 bool http_health_replan(struct http_health *health, struct http_plan *plan, enum http_ending ending,
                         struct instant now)
 {
-    bool may_fall_back = health->knows_address && !plan->falls_back &&
-                         (ending == HTTP_ENDING_UNRESOLVED || ending == HTTP_ENDING_LOOKUP_HUNG);
+    bool may_fall_back =
+        health->knows_address && !plan->falls_back &&
+        (ending == HTTP_ENDING_UNRESOLVED || gives_up_on_lookup(health, plan, ending));
 
     if (!(plan->probe || may_fall_back) || !has_time_for_another_way(health, plan, now)) {
         return false;

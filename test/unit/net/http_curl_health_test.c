@@ -176,13 +176,20 @@ TEST(a_last_address_that_answers_with_errors_does_not_delay_a_patient_lookup)
     assert_int_equal(begin(&health, 2000).connect_timeout_ms, 5800);
 }
 
-TEST(a_lookup_in_an_outage_leaves_time_for_the_last_address)
+TEST(an_address_that_has_timed_out_waits_for_a_second_lookup_and_shortens_none)
 {
     struct http_health health = {.knows_address = true};
-    struct http_request request = {.give_up_at = at(8000), .search_until = at(3900)};
-    struct http_plan plan = begin(&health, 0);
+    struct http_request request = {.give_up_at = at(5000), .search_until = at(900)};
+    struct http_plan plan;
 
-    assert_true(http_health_replan(&health, &plan, HTTP_ENDING_LOOKUP_HUNG, at(2000)));
-    (void)http_health_record(&health, &plan, HTTP_ENDING_UNCONNECTED, at(3000));
-    assert_int_equal(http_health_plan(&health, &request, at(3000)).connect_timeout_ms, 900);
+    end_twice(&health, HTTP_ENDING_UNCONNECTED);
+    for (int lookups = 1; lookups <= 3; lookups++) {
+        plan = http_health_plan(&health, &request, at(0));
+        assert_int_equal(plan.connect_timeout_ms, 2000);
+        assert_int_equal(http_health_replan(&health, &plan, HTTP_ENDING_LOOKUP_HUNG, at(2000)),
+                         lookups > 1);
+        (void)http_health_record(
+            &health, &plan, plan.falls_back ? HTTP_ENDING_UNCONNECTED : HTTP_ENDING_LOOKUP_HUNG,
+            at(3000));
+    }
 }
