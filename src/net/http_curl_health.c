@@ -150,12 +150,15 @@ static void pause_probes(struct http_health *health, struct instant now)
 }
 
 /* True if a lookup has hung, and the last address is now the better bet. If that has timed out
- * before, it is probably dead or the whole network is down, so one short lookup does not decide. */
+ * before, it is probably dead or the whole network is down, so one short lookup decides only if
+ * there is no time for another. */
 static bool gives_up_on_lookup(const struct http_health *health, const struct http_plan *plan,
                                enum http_ending ending)
 {
+    bool last_try = plan->search_until.ns != 0 && search_ms(plan) <= plan->connect_timeout_ms;
+
     return ending == HTTP_ENDING_LOOKUP_HUNG &&
-           (!health->unconnected || health->lookup_hung || is_patient(plan));
+           (!health->unconnected || health->lookup_hung || is_patient(plan) || last_try);
 }
 
 static void note_failure(struct http_health *health, const struct http_plan *plan,

@@ -179,11 +179,12 @@ TEST(a_last_address_that_answers_with_errors_does_not_delay_a_patient_lookup)
 TEST(an_address_that_has_timed_out_waits_for_a_second_lookup_and_shortens_none)
 {
     struct http_health health = {.knows_address = true};
-    struct http_request request = {.give_up_at = at(5000), .search_until = at(900)};
+    struct http_request request = {.give_up_at = at(5000)};
     struct http_plan plan;
 
     end_twice(&health, HTTP_ENDING_UNCONNECTED);
     for (int lookups = 1; lookups <= 3; lookups++) {
+        request.search_until = at(lookups < 3 ? 2500 : 900);
         plan = http_health_plan(&health, &request, at(0));
         assert_int_equal(plan.connect_timeout_ms, 2000);
         assert_int_equal(http_health_replan(&health, &plan, HTTP_ENDING_LOOKUP_HUNG, at(2000)),
@@ -192,4 +193,15 @@ TEST(an_address_that_has_timed_out_waits_for_a_second_lookup_and_shortens_none)
             &health, &plan, plan.falls_back ? HTTP_ENDING_UNCONNECTED : HTTP_ENDING_LOOKUP_HUNG,
             at(3000));
     }
+}
+
+TEST(it_does_not_wait_if_there_is_no_time_for_a_second_lookup)
+{
+    struct http_health health = {.knows_address = true};
+    struct http_request request = {.give_up_at = at(5000), .search_until = at(1500)};
+    struct http_plan plan;
+
+    end_twice(&health, HTTP_ENDING_UNCONNECTED);
+    plan = http_health_plan(&health, &request, at(0));
+    assert_true(http_health_replan(&health, &plan, HTTP_ENDING_LOOKUP_HUNG, at(2000)));
 }
