@@ -43,7 +43,7 @@ const COMMANDS = {
     "catches it and fails": { line: "perl work 1", keys: [CTRL_C], limit: true }
 };
 
-/* The name and state of each process that works in this directory. */
+/* The id, name and state of each process that works in this directory. */
 function processesIn(directory)
 {
     return fs.readdirSync("/proc").flatMap(pid =>
@@ -62,10 +62,11 @@ function processesIn(directory)
 async function goesOn(caller, command, locks)
 {
     const directory = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-ctrl-c-")));
+    /* The work also ends when its file is gone, since a bare command can outlive its caller. */
     const files = {
         first: `#!/bin/sh\nexec ${locks.map(name => `"$DDBLOCK" run --file locks ${name} -- `).join("")}${command.line}\n`,
         next: "#!/bin/sh\necho went on\n",
-        work: '$SIG{INT} = sub { exit $ARGV[0] } if @ARGV; syswrite STDERR, "ready>"; sleep 1 while 1',
+        work: '$SIG{INT} = sub { exit $ARGV[0] } if @ARGV; syswrite STDERR, "ready>"; sleep 1 while -e "work"',
         steps: "./first ./next\n",
         Makefile: "all:\n\t./first\n\t./next\n"
     };
