@@ -128,7 +128,8 @@ for (const [name, make] of Object.entries({
             stop.abort();
         });
 
-        t.after(() => server.close().closeAllConnections());
+        t.after(() => server.close());
+        t.after(() => server.closeAllConnections());
         await new Promise(resolve => server.listen(0, "127.0.0.1", resolve));
         const dynamodb = make(`http://127.0.0.1:${server.address().port}`, 3);
 
