@@ -173,7 +173,8 @@ static void note_ignored_signals(struct shared *shared)
 
     shared->ignored_ttou = process_ignores_signal(command, SIGTTOU);
     shared->was_interactive = process_ignores_signal(command, SIGTSTP) &&
-                              process_ignores_signal(command, inherited ? SIGTERM : SIGQUIT);
+                              process_ignores_signal(command, SIGQUIT) &&
+                              (!inherited || process_ignores_signal(command, SIGTERM));
 }
 
 /* Reaps the children that have ended, and tells ddblock. Exits if the whole tree is gone. */

@@ -32,6 +32,7 @@ const COMMANDS = {
     "dies of it": { line: "perl work", keys: [CTRL_C] },
     "exits with 130": { line: "perl work 130", keys: [CTRL_C] },
     "exits with 130, and ignores ^Z": { line: "env --ignore-signal=TSTP,TTOU perl work 130", keys: [CTRL_C] },
+    "exits with 130, and ignores SIGTERM": { line: "env --ignore-signal=TERM perl work 130", keys: [CTRL_C] },
     "exits with 130 from a trap": { line: "bash -c 'trap \"exit 130\" INT; perl work; :'", keys: [CTRL_C] },
     "exits with 130 under timeout": { line: "timeout 4 perl work 130", keys: [CTRL_C] },
     "exits with 130 without ^C": { line: "dash -c 'exit 130'", keys: [] },
