@@ -193,22 +193,59 @@ TEST(a_renewal_that_may_work_later)
     case_end(&c);
 }
 
+static void begin_with_expiring_token(struct credentials_case *c)
+{
+    char soon[TIMESTAMP_SIZE];
+    char cache[1024];
+
+    begin(c, SESSION);
+    (void)timestamp_write(clock_wall_ms() + 180000, soon);
+    (void)snprintf(cache, sizeof(cache), CACHE("%s"), soon);
+    case_write(c, SESSION_FILE, cache);
+}
+
 TEST(the_renewal_of_a_valid_token_is_retried_after_a_quick_failure)
 {
     struct credentials_case c;
-    char soon[TIMESTAMP_SIZE];
-    char cache[1024];
 
     case_begin(&c);
     case_reply(&c, 503, MARK);
     case_reply(&c, 200, "{\"accessToken\":\"" MARK ".new\",\"expiresIn\":3600}");
     case_reply(&c, 200, GOOD);
-    begin(&c, SESSION);
-    (void)timestamp_write(clock_wall_ms() + 180000, soon);
-    (void)snprintf(cache, sizeof(cache), CACHE("%s"), soon);
-    case_write(&c, SESSION_FILE, cache);
+    begin_with_expiring_token(&c);
     case_expect_found(&c, "ID", KEY, TOKEN, INT64_C(1795595400000), SOURCE);
     case_expect_request(&c, 2, "\r\nx-amz-sso_bearer_token: " MARK ".new\r\n");
+    case_end(&c);
+}
+
+/* With a slow clock, a token looks valid after it has expired. */
+TEST(a_renewal_that_was_put_off_is_made_if_the_token_is_refused)
+{
+    struct credentials_case c;
+
+    case_begin(&c);
+    for (int i = 0; i < 3; i++) {
+        case_reply(&c, 503, MARK);
+    }
+    case_reply(&c, 401, MARK);
+    case_reply(&c, 200, "{\"accessToken\":\"" MARK ".new\",\"expiresIn\":3600}");
+    case_reply(&c, 200, GOOD);
+    begin_with_expiring_token(&c);
+    case_expect_found(&c, "ID", KEY, TOKEN, INT64_C(1795595400000), SOURCE);
+    case_expect_request(&c, 5, "\r\nx-amz-sso_bearer_token: " MARK ".new\r\n");
+    case_end(&c);
+}
+
+TEST(a_renewal_without_a_reply_is_not_repeated_if_the_token_is_refused)
+{
+    struct credentials_case c;
+
+    case_begin(&c);
+    case_step(&c, STEP_RESET);
+    case_reply(&c, 401, MARK);
+    begin_with_expiring_token(&c);
+    case_expect_failed(&c, DDBLOCK_NO_CREDENTIALS, "log in again");
+    case_expect_requests(&c, 2);
     case_end(&c);
 }
 

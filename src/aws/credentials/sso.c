@@ -147,14 +147,24 @@ static ddblock_status get(const struct lookup *lookup, const struct sso_login *l
     struct buffer token;
     struct buffer reply;
     struct http_fetched fetched = {0};
+    struct sso_renewal renewal = {0};
     ddblock_status status;
+    bool usable;
 
     buffer_init(&token, SSO_TOKEN_SIZE_MAX);
     buffer_init(&reply, AWS_SERVICE_REPLY_SIZE_MAX);
-    status = sso_token_get(lookup, login, &token, error);
-    if (status == DDBLOCK_OK) {
-        status = fetch(lookup, login, path, &token, &reply, &fetched, error);
-    }
+    /* A token that looked valid may expire during a failed renewal, or our clock may be slow. A
+     * required renewal is never put off, so there are at most two rounds. */
+    do {
+        renewal = (struct sso_renewal){.required = renewal.put_off};
+        buffer_clear(&token);
+        buffer_clear(&reply);
+        status = sso_token_get(lookup, login, &renewal, &token, error);
+        usable = status == DDBLOCK_OK;
+        if (usable) {
+            status = fetch(lookup, login, path, &token, &reply, &fetched, error);
+        }
+    } while (renewal.put_off && (!usable || fetched.status == 401));
     if (status == DDBLOCK_OK) {
         status = fetched.status == 200
                      ? credentials_json_read(buffer_bytes(&reply), CREDENTIALS_JSON_SSO, source,

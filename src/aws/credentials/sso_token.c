@@ -25,7 +25,7 @@ enum {
     PATH_SIZE = 4096 + 1,       /* PATH_MAX + 1, so that a truncated path cannot be opened */
     SHA1_SIZE = 20,
     RENEW_BEFORE_MS = 5 * 60 * 1000, /* as the JavaScript SDK does */
-    USABLE_MS = 15 * 1000,           /* a token with this much left outlasts a failed renewal */
+    USABLE_MS = 3000, /* a token with more left outlasts a renewal that cannot connect */
     /* If our renewal is refused, another process may just have renewed the token. Wait up to a
      * second in all for it to write the file. */
     READ_AGAIN_MS = 200,
@@ -180,7 +180,7 @@ static bool renew_text(const struct cache *cache, struct bytes reply, struct buf
  * exchange. Returns false if there is no new token. error is then set, unless the service has
  * refused the refresh token. */
 static bool fetch_token(const struct lookup *lookup, const struct sso_login *login,
-                        enum aws_service_use use, struct bytes body, struct buffer *reply,
+                        struct sso_renewal *renewal, struct bytes body, struct buffer *reply,
                         ddblock_error *error)
 {
     static const char *const headers[] = {"Content-Type: application/json", NULL};
@@ -194,12 +194,19 @@ static bool fetch_token(const struct lookup *lookup, const struct sso_login *log
         .body = body,
         .ca_file = lookup_ca_file(lookup).value,
     };
+    enum aws_service_use use = renewal->required ? AWS_SERVICE_SINGLE_USE : AWS_SERVICE_OPTIONAL;
+    enum http_result result;
 
-    if (aws_service_find_url(lookup, ENDPOINT_SSO_OIDC, login->region, &url, error) == DDBLOCK_OK &&
-        aws_service_call(lookup->settings, &request, use, &fetched, reply, error) == HTTP_REPLIED &&
+    if (aws_service_find_url(lookup, ENDPOINT_SSO_OIDC, login->region, &url, error) != DDBLOCK_OK) {
+        return false;
+    }
+    result = aws_service_call(lookup->settings, &request, use, &fetched, reply, error);
+    if (result == HTTP_REPLIED &&
         aws_service_refusal(fetched.status, reply) == DDBLOCK_UNAVAILABLE) {
         (void)status_set(error, DDBLOCK_UNAVAILABLE, "HTTP status %d", fetched.status);
     }
+    renewal->put_off =
+        !renewal->required && result != HTTP_IN_DOUBT && error->status == DDBLOCK_UNAVAILABLE;
     return fetched.status == 200;
 }
 
@@ -236,10 +243,8 @@ static void read_again(struct cache *cache, const struct lookup *lookup,
 /* Renews the token in the cache. If that fails, the old token stays, and error is set if a later
  * attempt may succeed. */
 static void renew(struct cache *cache, const struct lookup *lookup, const struct sso_login *login,
-                  ddblock_error *error)
+                  struct sso_renewal *renewal, ddblock_error *error)
 {
-    enum aws_service_use use =
-        left_ms(cache, "expiresAt") > USABLE_MS ? AWS_SERVICE_OPTIONAL : AWS_SERVICE_SINGLE_USE;
     struct buffer body;
     struct buffer reply;
     struct buffer text;
@@ -248,7 +253,7 @@ static void renew(struct cache *cache, const struct lookup *lookup, const struct
     buffer_init(&reply, CACHE_SIZE_MAX);
     buffer_init(&text, CACHE_SIZE_MAX);
     if (build_body(cache, &body) && left_ms(cache, "registrationExpiresAt") > 0) {
-        if (!fetch_token(lookup, login, use, buffer_bytes(&body), &reply, error)) {
+        if (!fetch_token(lookup, login, renewal, buffer_bytes(&body), &reply, error)) {
             if (error->status == DDBLOCK_OK) {
                 read_again(cache, lookup, login);
             }
@@ -265,7 +270,8 @@ static void renew(struct cache *cache, const struct lookup *lookup, const struct
 }
 
 ddblock_status sso_token_get(const struct lookup *lookup, const struct sso_login *login,
-                             struct buffer *token, ddblock_error *error)
+                             struct sso_renewal *renewal, struct buffer *token,
+                             ddblock_error *error)
 {
     struct cache cache = {0};
     ddblock_error reason = {0};
@@ -277,7 +283,8 @@ ddblock_status sso_token_get(const struct lookup *lookup, const struct sso_login
         goto out;
     }
     if (login->session != NULL && left_ms(&cache, "expiresAt") < RENEW_BEFORE_MS) {
-        renew(&cache, lookup, login, &reason);
+        renewal->required |= left_ms(&cache, "expiresAt") <= USABLE_MS;
+        renew(&cache, lookup, login, renewal, &reason);
     }
     if (left_ms(&cache, "expiresAt") == 0) {
         status = reason.status == DDBLOCK_OK

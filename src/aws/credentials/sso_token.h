@@ -15,12 +15,19 @@ struct sso_login {
     const char *region;    /* from the same place as start_url, and validated */
 };
 
+/* While a token looks valid, little time is spent on a renewal that fails. */
+struct sso_renewal {
+    bool required; /* in: the token is of no use, however valid it looks */
+    bool put_off;  /* out: an optional renewal has failed, and may be repeated as a required one */
+};
+
 /* Reads the token. If it belongs to an sso-session and is about to expire, it is first renewed and
  * written back, provided that "aws sso login" has left a refresh token.
  *
  * Returns DDBLOCK_NO_CREDENTIALS if there is no usable token, with a message that says how to log
  * in; DDBLOCK_UNAVAILABLE, DDBLOCK_INVALID, DDBLOCK_NO_MEMORY. */
 ddblock_status sso_token_get(const struct lookup *lookup, const struct sso_login *login,
-                             struct buffer *token, ddblock_error *error);
+                             struct sso_renewal *renewal, struct buffer *token,
+                             ddblock_error *error);
 
 #endif
