@@ -245,6 +245,7 @@ queue_behind_pause() {
     for n in 1 2 3; do
         ddblock pause --for 2h --wait $((n - 1))s "$LOCK"
     done
+    sleep 2 # a waiter's read leaves no trace, and three pauses that it has not seen count as other holders
     queue_has 3
     [ ! -e "$BATS_TEST_TMPDIR/served" ]
     ddblock resume "$LOCK"
