@@ -162,9 +162,9 @@ static bool terminal_stopped_group(const struct shared *shared, pid_t child, int
 
 /* This must be read before the command is reaped. See command_keeps_sigint in supervisor.c.
  *
- * An interactive shell ignores SIGTSTP and SIGQUIT. But inside $(…) at a prompt, every command
- * inherits the first as ignored, and bash always ignores the second. There, SIGTERM tells a shell
- * from a script (bash(1), "Signals"). */
+ * An interactive shell ignores SIGTSTP, and also SIGTERM and SIGQUIT unless it has a trap for them.
+ * But inside $(…) at a prompt, every command inherits SIGTSTP as ignored, and bash always ignores
+ * SIGQUIT. There, only SIGTERM tells a shell from a script (bash(1), "Signals"). */
 static void note_ignored_signals(struct shared *shared)
 {
     pid_t command = shared->tree.command;
@@ -173,8 +173,8 @@ static void note_ignored_signals(struct shared *shared)
 
     shared->ignored_ttou = process_ignores_signal(command, SIGTTOU);
     shared->was_interactive = process_ignores_signal(command, SIGTSTP) &&
-                              process_ignores_signal(command, SIGQUIT) &&
-                              (!inherited || process_ignores_signal(command, SIGTERM));
+                              (process_ignores_signal(command, SIGTERM) ||
+                               (!inherited && process_ignores_signal(command, SIGQUIT)));
 }
 
 /* Reaps the children that have ended, and tells ddblock. Exits if the whole tree is gone. */

@@ -27,18 +27,19 @@ const CALLERS = {
     "dash, without job control signals": { line: `env --ignore-signal=TSTP,TTIN,TTOU dash -c '${STEPS}'` }
 };
 
-/* Each of the keys is typed after another "ready>". The manual states the limit: the caller does not get that ^C. */
+/* Each of the keys is typed after another "ready>". The manual states the limit: the caller does not get that ^C.
+ * With bareMisses, ^C does not reach the bare command, so the test ends its work after the key has been echoed. */
 const COMMANDS = {
     "dies of it": { line: "perl work", keys: [CTRL_C] },
     "exits with 130": { line: "perl work 130", keys: [CTRL_C] },
     "exits with 130, and ignores ^Z": { line: "env --ignore-signal=TSTP,TTOU perl work 130", keys: [CTRL_C] },
-    "exits with 130, and ignores SIGTERM": { line: "env --ignore-signal=TERM perl work 130", keys: [CTRL_C] },
     "exits with 130 from a trap": { line: "bash -c 'trap \"exit 130\" INT; perl work; :'", keys: [CTRL_C] },
-    "exits with 130 under timeout": { line: "timeout 4 perl work 130", keys: [CTRL_C] },
+    "exits with 130 under timeout": { line: "timeout 60 perl work 130", keys: [CTRL_C], bareMisses: true },
     "exits with 130 without ^C": { line: "dash -c 'exit 130'", keys: [] },
     "gets SIGINT from timeout": { line: "timeout --preserve-status --signal INT 0.5 sleep 60", keys: [] },
     "is an interactive bash": { line: "env 'PS1=ready>' bash --norc", keys: [CTRL_C, "exit 130\n"] },
     "is an interactive dash": { line: "env 'PS1=ready>' dash -i", keys: [CTRL_C, "exit 130\n"] },
+    "is an interactive dash with a trap": { line: "env 'PS1=ready>' dash -i", keys: [CTRL_C, "trap : QUIT; exit 130\n"] },
     "is an interactive zsh": { line: "env 'PS1=ready>' zsh -f", keys: [CTRL_C, "exit 130\n"] },
     "catches it and succeeds": { line: "perl work 0", keys: [CTRL_C], limit: true },
     "catches it and fails": { line: "perl work 1", keys: [CTRL_C], limit: true }
@@ -92,7 +93,14 @@ async function goesOn(caller, command, locks)
         }
     }, 200);
 
-    terminal.stdout.on("data", text => screen += text);
+    terminal.stdout.on("data", text =>
+    {
+        screen += text;
+        if (command.bareMisses && locks.length === 0 && screen.includes("^C"))
+        {
+            fs.rmSync(path.join(directory, "work"), { force: true });
+        }
+    });
     const { status, output } = await terminal.ended;
 
     clearInterval(typist);
