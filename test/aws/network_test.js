@@ -66,7 +66,7 @@ function login(home, network, leftMs = -1000)
 
 function loginWithStalledRenewal(home, network)
 {
-    return { ...login(home, network, 14000), AWS_ENDPOINT_URL_SSO_OIDC: network.urlOf("old") };
+    return { ...login(home, network, 3 * 60 * 1000), AWS_ENDPOINT_URL_SSO_OIDC: network.urlOf("old") };
 }
 
 /* The outage that docs/concepts.md promises for a job, less the time that this test needs to notice a heartbeat and to

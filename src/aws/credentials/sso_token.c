@@ -25,7 +25,7 @@ enum {
     PATH_SIZE = 4096 + 1,       /* PATH_MAX + 1, so that a truncated path cannot be opened */
     SHA1_SIZE = 20,
     RENEW_BEFORE_MS = 5 * 60 * 1000, /* as the JavaScript SDK does */
-    USABLE_MS = 3000, /* a token with more left outlasts a renewal that cannot connect */
+    USABLE_MS = 15 * 1000,           /* a token with this much left outlasts a failed renewal */
     /* If our renewal is refused, another process may just have renewed the token. Wait up to a
      * second in all for it to write the file. */
     READ_AGAIN_MS = 200,
