@@ -288,9 +288,9 @@ run_is_reported() {
 
 @test "a cancelled fail-closed acquisition says that the lock may stay held, even with --quiet" {
     proxy on '*' 1+ stall
-    start_ddblock --quiet --fail-closed "$LOCK" -- true
+    start_ddblock --quiet --fail-closed --owner nightly "$LOCK" -- true
     wait_until faults_are 1
     kill -TERM "$pid"
     expect_end 143 "$pid"
-    err_has 'if it stays held, free it with "ddblock break"'
+    err_has 'if it stays held by nightly while nothing uses it, free it with "ddblock break"'
 }

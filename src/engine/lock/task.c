@@ -320,6 +320,9 @@ static void explain(const struct lock_task *task, const struct effects *effects,
     case NOTICE_NOT_ACQUIRED:
         explain_not_acquired(cause, effects->status, &task->machine, seen_data(task, reply),
                              failure);
+        if (machine->may_stay_held) {
+            explain_may_stay_held(cause, task->task.owner);
+        }
         break;
     case NOTICE_AT_RISK:
         explain_risk(cause, &task->machine, failure);

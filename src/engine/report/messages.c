@@ -166,18 +166,6 @@ static void add_failure(ddblock_error *error, const char *failure)
                      failure);
 }
 
-/* Adds that a failed acquisition may have left its lock held. A long cause is cut to make space. */
-static void add_may_stay_held(ddblock_error *error)
-{
-    static const char warning[] = "; a request without a reply may have acquired this fail-closed "
-                                  "lock: if it stays held, free it with \"ddblock break\"";
-    ddblock_error cause = *error;
-
-    cause.message[sizeof(cause.message) - sizeof(warning)] = '\0';
-    text_trim_utf8(cause.message);
-    (void)status_set(error, cause.status, "%s%s", cause.message, warning);
-}
-
 /* Explains a failure of the store. Even if every request succeeds, an acquisition fails when the
  * replies take longer than the lease. */
 static void explain_failure(ddblock_error *error, ddblock_status status,
@@ -247,9 +235,22 @@ void explain_not_acquired(ddblock_error *error, ddblock_status status,
         explain_failure(error, status, machine, failure);
         break;
     }
-    if (machine->may_stay_held) {
-        add_may_stay_held(error);
-    }
+}
+
+/* A long cause is cut to make space. */
+void explain_may_stay_held(ddblock_error *error, const char *owner)
+{
+    ddblock_error cause = *error;
+    char shown[OWNER_SHOWN_SIZE];
+    char warning[sizeof(cause.message)];
+
+    (void)snprintf(warning, sizeof(warning),
+                   "; a request without a reply may have acquired this fail-closed lock: if it "
+                   "stays held by %s while nothing uses it, free it with \"ddblock break\"",
+                   text_escape(shown, sizeof(shown), bytes_from_string(owner)));
+    cause.message[sizeof(cause.message) - 1 - strlen(warning)] = '\0';
+    text_trim_utf8(cause.message);
+    (void)status_set(error, cause.status, "%s%s", cause.message, warning);
 }
 
 void explain_not_raised(ddblock_error *error, const struct record *record)

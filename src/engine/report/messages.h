@@ -13,6 +13,9 @@ void explain_not_acquired(ddblock_error *error, ddblock_status status,
                           const struct machine *machine, const struct item_data *data,
                           const char *failure);
 
+/* Adds that the failed acquisition of this owner may have left its fail-closed lock held. */
+void explain_may_stay_held(ddblock_error *error, const char *owner);
+
 /* Explains why the lock is at risk. */
 void explain_risk(ddblock_error *error, const struct machine *machine, const char *failure);
 
