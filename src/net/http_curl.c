@@ -223,24 +223,43 @@ static void expire(struct client *client)
     }
 }
 
+/* Starts a transfer again that has not been sent. */
+static void repeat(struct client *client, struct transfer *transfer)
+{
+    (void)curl_multi_remove_handle(client->multi, transfer->easy);
+    if (route_prepare(transfer)) {
+        start(client, transfer);
+    } else {
+        transfer_fail_unsent(transfer);
+        push_done(client, transfer);
+    }
+}
+
+/* Finds another way for the transfers that are stuck in a name lookup. */
+static void watch_lookups(struct client *client)
+{
+    struct transfer *transfer;
+
+    if (client->origin.ping_at.ns == 0 || instant_before(clock_now(), client->origin.ping_at)) {
+        return;
+    }
+    route_ping(&client->origin, &client->deadlines);
+    while ((transfer = route_interrupt(&client->deadlines)) != NULL) {
+        repeat(client, transfer);
+    }
+}
+
 /* Handles a transfer that libcurl has finished. A request that was not sent, for example because
  * it found its connection dead, may be tried again in another way. */
 static void end_or_repeat(struct client *client, struct transfer *transfer, CURLcode code)
 {
-    bool again = route_find_another(transfer, code);
-
-    if (!again) {
-        transfer_finish(transfer, code);
+    if (route_find_another(transfer, code)) {
+        repeat(client, transfer);
+        return;
     }
+    transfer_finish(transfer, code);
     (void)curl_multi_remove_handle(client->multi, transfer->easy);
-    if (again) {
-        if (route_prepare(transfer)) {
-            start(client, transfer);
-            return;
-        }
-        transfer_fail_unsent(transfer);
-    } else if (code == CURLE_OK &&
-               !http_curl_sockets_has(&client->origin.sockets, transfer->port)) {
+    if (code == CURLE_OK && !http_curl_sockets_has(&client->origin.sockets, transfer->port)) {
         client->closed++;
     }
     push_done(client, transfer);
@@ -273,6 +292,7 @@ static void perform(struct client *client)
         }
         message = curl_multi_info_read(client->multi, &count);
     }
+    watch_lookups(client);
 }
 
 static void sleep_until(struct client *client, struct instant until)
@@ -289,6 +309,9 @@ static void sleep_until(struct client *client, struct instant until)
     }
     if (client->waiting.size > 0) {
         until = instant_min(until, client->connect_at);
+    }
+    if (client->origin.ping_at.ns != 0) {
+        until = instant_min(until, client->origin.ping_at);
     }
     if (client->deadlines.size > BATCH_ABOVE) {
         (void)poll(&(struct pollfd){.fd = client->waker.event_fd, .events = POLLIN}, 1,
@@ -374,6 +397,7 @@ static void client_destroy(struct http_client *base, bool forked)
 
     if (!forked) {
         close_libcurl(client);
+        tcp_ping_stop(&client->origin.ping);
     }
     for (size_t i = 0; forked && i < client->capacity; i++) {
         transfer_destroy(&client->transfers[i], true);

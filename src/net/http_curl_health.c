@@ -16,9 +16,6 @@ enum {
      * only one request at a time tries a new connection, and the pause after it doubles. */
     PROBE_PAUSE_MS_FIRST = 1000,
     PROBE_PAUSE_MS_MAX = 8000,
-    /* A lookup that fails within this time is repeated once before the last address is used. That
-     * costs little, while an address that is out of date can cost seconds. */
-    QUICK_LOOKUP_MS = 200,
     /* After a lookup has hung, there is no other for this long, so that several retries reach the
      * last address. A longer pause would find a server that has moved too late. */
     LOOKUP_PAUSE_MS = 1000,
@@ -37,6 +34,12 @@ static long search_ms(const struct http_plan *plan)
 static bool is_patient(const struct http_plan *plan)
 {
     return plan->connect_timeout_ms > CONNECT_TIMEOUT_MS;
+}
+
+/* True if connecting has timed out, and no outage that is now over explains that. */
+static bool doubts_address(const struct http_health *health)
+{
+    return health->unconnected && health->address_up_at.ns == 0;
 }
 
 /* libcurl takes a timeout of 0 as five minutes:
@@ -78,7 +81,7 @@ static void fall_back(struct http_health *health, struct http_plan *plan, struct
     plan->falls_back = true;
     plan->address_age_s = ADDRESS_AGE_S; /* the address reaches libcurl through its cache */
     plan->connect_timeout_ms = CONNECT_TIMEOUT_MS;
-    if (health->unconnected) {
+    if (doubts_address(health)) {
         limit_connecting(plan, short_try_ms(health, plan));
     }
     if (health->address_hung && plan->search_until.ns != 0) {
@@ -149,16 +152,13 @@ static void pause_probes(struct http_health *health, struct instant now)
     health->probe_at = instant_add(now, duration_from_ms(pause_ms));
 }
 
-/* True if a lookup has hung, and the last address is now the better bet. If that has timed out
- * before, it is probably dead or the whole network is down, so one short lookup decides only if
- * there is no time for another. */
+/* True if a lookup has hung, and the last address is now the better bet. An address can answer
+ * pings and still be of no use, so if it is in doubt, one short lookup does not decide. */
 static bool gives_up_on_lookup(const struct http_health *health, const struct http_plan *plan,
                                enum http_ending ending)
 {
-    bool last_try = plan->search_until.ns != 0 && search_ms(plan) <= plan->connect_timeout_ms;
-
-    return ending == HTTP_ENDING_LOOKUP_HUNG &&
-           (!health->unconnected || health->lookup_hung || is_patient(plan) || last_try);
+    return ending == HTTP_ENDING_LOOKUP_HUNG && !health->address_down &&
+           (!doubts_address(health) || health->lookup_hung || is_patient(plan));
 }
 
 static void note_failure(struct http_health *health, const struct http_plan *plan,
@@ -168,6 +168,9 @@ static void note_failure(struct http_health *health, const struct http_plan *pla
         health->look_up_at = INSTANT_NEVER;
     } else if (!health->knows_address || (ending == HTTP_ENDING_UNCONNECTED && plan->falls_back)) {
         health->look_up_at = (struct instant){0};
+    }
+    if (plan->falls_back) {
+        health->address_up_at = (struct instant){0};
     }
     health->unconnected |= ending == HTTP_ENDING_UNCONNECTED || ending == HTTP_ENDING_LOOKUP_HUNG;
     health->lookup_hung |= ending == HTTP_ENDING_LOOKUP_HUNG;
@@ -194,8 +197,9 @@ bool http_health_replan(struct http_health *health, struct http_plan *plan, enum
         return false;
     }
     note_failure(health, plan, ending);
+    /* Repeating a quick lookup costs little, while an outdated address can cost seconds. */
     if (may_fall_back && ending == HTTP_ENDING_UNRESOLVED && !plan->looks_up_again &&
-        ms_until(plan->began, now) < QUICK_LOOKUP_MS) {
+        ms_until(plan->began, now) < HTTP_QUICK_LOOKUP_MS) {
         plan->looks_up_again = true;
         plan->address_age_s = 0;
         return true;
@@ -209,6 +213,29 @@ bool http_health_replan(struct http_health *health, struct http_plan *plan, enum
         fall_back(health, plan, now);
     }
     return true;
+}
+
+void http_health_note_ping(struct http_health *health, bool answered, struct instant now)
+{
+    if (!answered) {
+        health->address_up_at = (struct instant){0};
+    } else if (health->address_down) {
+        health->address_up_at = now;
+    }
+    health->address_down = !answered;
+}
+
+/* After an outage, little of the lease may be left, so a lookup gets only a moment. One that began
+ * during the outage was probably lost, and is first repeated. */
+bool http_health_interrupt(struct http_health *health, struct http_plan *plan,
+                           struct instant asked_at, struct instant now)
+{
+    if (health->address_up_at.ns == 0) {
+        return false;
+    }
+    return instant_before(asked_at, health->address_up_at) ||
+           (ms_until(asked_at, now) >= HTTP_QUICK_LOOKUP_MS &&
+            http_health_replan(health, plan, HTTP_ENDING_LOOKUP_HUNG, now));
 }
 
 bool http_health_record(struct http_health *health, const struct http_plan *plan,

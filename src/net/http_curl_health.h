@@ -8,6 +8,9 @@
 
 #include "net/http.h"
 
+/* A name server that works answers within this time. */
+enum { HTTP_QUICK_LOOKUP_MS = 200 };
+
 enum http_ending {
     HTTP_ENDING_GOOD,         /* a reply with a status below 500 */
     HTTP_ENDING_SERVER_ERROR, /* any other reply */
@@ -21,13 +24,16 @@ enum http_ending {
 /* What has happened since the last good reply. Only the last fields outlast one. It starts zeroed.
  */
 struct http_health {
-    unsigned failures;      /* requests that were under way together count as one */
-    bool unconnected;       /* one of them ran out of time before it had a connection */
-    bool unresolved;        /* the last one ended as HTTP_ENDING_UNRESOLVED */
-    bool fell_back;         /* one of them used the last address, which libcurl may have cached */
-    bool address_hung;      /* such a request, or a retry, was sent and timed out */
-    bool lookup_hung;       /* one of them ended as HTTP_ENDING_LOOKUP_HUNG */
-    bool server_error;      /* one of them ended as HTTP_ENDING_SERVER_ERROR */
+    unsigned failures; /* requests that were under way together count as one */
+    bool unconnected;  /* one of them ran out of time before it had a connection */
+    bool unresolved;   /* the last one ended as HTTP_ENDING_UNRESOLVED */
+    bool fell_back;    /* one of them used the last address, which libcurl may have cached */
+    bool address_hung; /* such a request, or a retry, was sent and timed out */
+    bool lookup_hung;  /* one of them ended as HTTP_ENDING_LOOKUP_HUNG */
+    bool server_error; /* one of them ended as HTTP_ENDING_SERVER_ERROR */
+    bool address_down; /* the last address does not answer pings */
+    /* When it began to answer them again. Zero: it has not, or a request to it has failed since. */
+    struct instant address_up_at;
     int64_t probe_pause_ms; /* the pause after the latest probe; 0 before the first */
     /* After a lookup has hung, requests use the last address without a lookup until then. Zero:
      * none has hung, or that address could not be reached either. INSTANT_NEVER: the next request
@@ -59,6 +65,14 @@ struct http_plan http_health_plan(struct http_health *health, const struct http_
  * should at once be tried in another way. It has then not ended. */
 bool http_health_replan(struct http_health *health, struct http_plan *plan, enum http_ending ending,
                         struct instant now);
+
+/* Records whether the last address has answered a ping. */
+void http_health_note_ping(struct http_health *health, bool answered, struct instant now);
+
+/* Like http_health_replan(), for a request that has waited for a name lookup since asked_at. If the
+ * result is false, it keeps waiting. */
+bool http_health_interrupt(struct http_health *health, struct http_plan *plan,
+                           struct instant asked_at, struct instant now);
 
 /* Records how a request has ended. Returns true if it was a probe that succeeded while all other
  * requests were failing. The other connections should then be replaced. */

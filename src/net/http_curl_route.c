@@ -7,6 +7,9 @@
 #include "base/clock.h"
 #include "net/http_curl_old.h"
 
+/* Pings are rare, so they are polled at this interval instead of being part of the event loop. */
+enum { PING_POLL_MS = 20 };
+
 void route_name_host(const struct transfer *transfer, char target[HTTP_HOST_SIZE])
 {
     struct url url = transfer->origin->url;
@@ -24,13 +27,18 @@ bool route_prepare(struct transfer *transfer)
     HTTP_CURL_SET(ok, transfer->easy, CURLOPT_FRESH_CONNECT,
                   (long)(plan->probe || transfer->stale));
     HTTP_CURL_SET(ok, transfer->easy, CURLOPT_RESOLVE,
-                  plan->falls_back ? &transfer->origin->last_address_list : NULL);
+                  plan->falls_back ? &transfer->origin->last_entry_list : NULL);
     transfer->stale = false;
     transfer->asked_name = false;
     transfer->opened_socket = false;
     transfer->curl_message[0] = '\0';
     return ok && http_curl_set_connect_limits(transfer->easy, plan->connect_timeout_ms,
                                               plan->address_age_s);
+}
+
+static bool is_looking_up(const struct transfer *transfer)
+{
+    return transfer->asked_name && !transfer->opened_socket && transfer->attempts == 0;
 }
 
 static enum http_ending failure_of(const struct transfer *transfer, CURLcode code)
@@ -41,8 +49,7 @@ static enum http_ending failure_of(const struct transfer *transfer, CURLcode cod
     if (code != CURLE_OPERATION_TIMEDOUT || transfer->attempts > 0) {
         return HTTP_ENDING_BROKEN;
     }
-    return transfer->asked_name && !transfer->opened_socket ? HTTP_ENDING_LOOKUP_HUNG
-                                                            : HTTP_ENDING_UNCONNECTED;
+    return is_looking_up(transfer) ? HTTP_ENDING_LOOKUP_HUNG : HTTP_ENDING_UNCONNECTED;
 }
 
 /* Keeps the address of a new connection that has worked. Only a verified certificate shows that an
@@ -63,9 +70,10 @@ static void keep_address(const struct transfer *transfer)
         return;
     }
     route_name_host(transfer, host);
-    (void)snprintf(origin->last_address, sizeof(origin->last_address),
+    (void)snprintf(origin->last_entry, sizeof(origin->last_entry),
                    strchr(address, ':') != NULL ? "+%s:[%s]" : "+%s:%s", host, address);
-    origin->last_address_list.data = origin->last_address;
+    (void)snprintf(origin->last_address, sizeof(origin->last_address), "%s", address);
+    origin->last_entry_list.data = origin->last_entry;
     origin->health.knows_address = true;
 }
 
@@ -75,7 +83,7 @@ static bool knows_address(const struct transfer *transfer)
     char host[HTTP_HOST_SIZE];
 
     route_name_host(transfer, host);
-    return strncmp(transfer->origin->last_address + 1, host, strlen(host)) == 0;
+    return strncmp(transfer->origin->last_entry + 1, host, strlen(host)) == 0;
 }
 
 bool route_find_another(struct transfer *transfer, CURLcode code)
@@ -89,6 +97,55 @@ bool route_find_another(struct transfer *transfer, CURLcode code)
     transfer->origin->health.knows_address = knows_address(transfer);
     return http_health_replan(&transfer->origin->health, &transfer->plan,
                               failure_of(transfer, code), clock_now());
+}
+
+static bool may_be_stuck(const struct transfer *transfer)
+{
+    return transfer->attempts == 0 && transfer->origin->health.knows_address &&
+           (is_looking_up(transfer) || transfer->origin->health.failures > 0);
+}
+
+void route_watch(const struct transfer *transfer)
+{
+    if (transfer->origin->ping_at.ns == 0 && may_be_stuck(transfer)) {
+        transfer->origin->ping_at =
+            instant_add(clock_now(), duration_from_ms(HTTP_QUICK_LOOKUP_MS));
+    }
+}
+
+void route_ping(struct http_origin *origin, const struct heap *running)
+{
+    struct instant now = clock_now();
+    enum tcp_ping_result result;
+    bool stuck = false;
+
+    for (size_t i = 0; i < running->size && !stuck; i++) {
+        stuck = may_be_stuck((const struct transfer *)running->entries[i]);
+    }
+    if (!stuck) {
+        tcp_ping_stop(&origin->ping);
+        origin->ping_at = (struct instant){0};
+        return;
+    }
+    result = tcp_ping_step(&origin->ping, origin->last_address, origin->url.port, now);
+    if (result != TCP_PING_NO_NEWS) {
+        http_health_note_ping(&origin->health, result == TCP_PING_ANSWERED, now);
+    }
+    origin->ping_at = instant_add(now, duration_from_ms(PING_POLL_MS));
+}
+
+struct transfer *route_interrupt(const struct heap *running)
+{
+    for (size_t i = 0; i < running->size; i++) {
+        struct transfer *transfer = (struct transfer *)running->entries[i];
+
+        if (is_looking_up(transfer) && knows_address(transfer) &&
+            http_health_interrupt(&transfer->origin->health, &transfer->plan, transfer->asked_at,
+                                  clock_now())) {
+            return transfer;
+        }
+    }
+    return NULL;
 }
 
 /* Both times count from the start of the transfer:

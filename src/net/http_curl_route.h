@@ -16,6 +16,16 @@ bool route_prepare(struct transfer *transfer);
  * tried again at once. This may change its plan. */
 bool route_find_another(struct transfer *transfer, CURLcode code);
 
+/* Schedules route_ping(), in case a transfer that has begun to connect gets stuck. */
+void route_watch(const struct transfer *transfer);
+
+/* Pings the last address if any of these running transfers is stuck, and updates ping_at. */
+void route_ping(struct http_origin *origin, const struct heap *running);
+
+/* Returns a running transfer that should give up its name lookup and be tried again, or NULL. This
+ * may change its plan. */
+struct transfer *route_interrupt(const struct heap *running);
+
 /* Records how a transfer has ended. Its reply must have been filled in. */
 void route_record(const struct transfer *transfer, CURLcode code);
 

@@ -87,6 +87,8 @@ static int on_name(void *state, void *reserved, void *user)
         return 1; /* abort the transfer */
     }
     transfer->asked_name = true;
+    transfer->asked_at = clock_now();
+    route_watch(transfer);
     return 0;
 }
 
@@ -95,6 +97,7 @@ static curl_socket_t on_socket(void *user, curlsocktype purpose, struct curl_soc
     struct transfer *transfer = user;
 
     transfer->opened_socket = true;
+    route_watch(transfer);
     return http_curl_sockets_open(&transfer->origin->sockets, purpose, address);
 }
 

@@ -13,6 +13,7 @@
 #include "net/http_curl_health.h"
 #include "net/http_curl_reply.h"
 #include "net/http_curl_sockets.h"
+#include "net/tcp_ping.h"
 #include "wire/url.h"
 
 enum { HTTP_HOST_SIZE = URL_HOST_SIZE_MAX + sizeof("[]:65535") };
@@ -25,9 +26,12 @@ struct http_origin {
     struct http_curl_trust trust;
     struct http_curl_sockets sockets;
     struct http_health health;
-    /* The last address that worked, as "+host:port:address", and a list of just that entry. */
-    char last_address[HTTP_HOST_SIZE + INET6_ADDRSTRLEN + sizeof("+:[]")];
-    struct curl_slist last_address_list;
+    char last_address[INET6_ADDRSTRLEN]; /* the last one that worked */
+    /* The same as "+host:port:address", and a list of just that entry. */
+    char last_entry[HTTP_HOST_SIZE + INET6_ADDRSTRLEN + sizeof("+:[]")];
+    struct curl_slist last_entry_list;
+    struct tcp_ping ping;   /* of the last address */
+    struct instant ping_at; /* when route_ping() is due; zero: never */
 };
 
 /* A transfer that is zeroed except for origin is ready for transfer_start(). */
@@ -43,8 +47,9 @@ struct transfer {
     struct buffer received;
     struct http_plan plan;
     struct http_curl_reply header;
-    size_t read;  /* how many bytes of the body on_read() has passed on */
-    int attempts; /* how often libcurl was about to send the request */
+    size_t read;             /* how many bytes of the body on_read() has passed on */
+    int attempts;            /* how often libcurl was about to send the request */
+    struct instant asked_at; /* when asked_name was set */
     struct instant sent_at;
     int port;     /* the local port that the request was sent from, or 0 */
     bool may_lag; /* the reply is not urgent; see http_request */

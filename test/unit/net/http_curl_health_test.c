@@ -179,12 +179,11 @@ TEST(a_last_address_that_answers_with_errors_does_not_delay_a_patient_lookup)
 TEST(an_address_that_has_timed_out_waits_for_a_second_lookup_and_shortens_none)
 {
     struct http_health health = {.knows_address = true};
-    struct http_request request = {.give_up_at = at(5000)};
+    struct http_request request = {.give_up_at = at(5000), .search_until = at(900)};
     struct http_plan plan;
 
     end_twice(&health, HTTP_ENDING_UNCONNECTED);
     for (int lookups = 1; lookups <= 3; lookups++) {
-        request.search_until = at(lookups < 3 ? 2500 : 900);
         plan = http_health_plan(&health, &request, at(0));
         assert_int_equal(plan.connect_timeout_ms, 2000);
         assert_int_equal(http_health_replan(&health, &plan, HTTP_ENDING_LOOKUP_HUNG, at(2000)),
@@ -195,13 +194,33 @@ TEST(an_address_that_has_timed_out_waits_for_a_second_lookup_and_shortens_none)
     }
 }
 
-TEST(it_does_not_wait_if_there_is_no_time_for_a_second_lookup)
+TEST(a_lookup_that_hangs_does_not_lead_to_an_address_that_is_down)
 {
     struct http_health health = {.knows_address = true};
-    struct http_request request = {.give_up_at = at(5000), .search_until = at(1500)};
-    struct http_plan plan;
+    struct http_plan plan = begin(&health, 0);
 
-    end_twice(&health, HTTP_ENDING_UNCONNECTED);
-    plan = http_health_plan(&health, &request, at(0));
-    assert_true(http_health_replan(&health, &plan, HTTP_ENDING_LOOKUP_HUNG, at(2000)));
+    http_health_note_ping(&health, false, at(1200));
+    assert_false(http_health_replan(&health, &plan, HTTP_ENDING_LOOKUP_HUNG, at(2000)));
+    (void)http_health_record(&health, &plan, HTTP_ENDING_LOOKUP_HUNG, at(2000));
+    assert_false(begin(&health, 2000).falls_back);
+}
+
+TEST(the_end_of_an_outage_repeats_the_lookup_and_then_gives_the_last_address_one_full_try)
+{
+    struct http_health health = {.knows_address = true};
+    struct http_plan plan = begin(&health, 0);
+
+    http_health_note_ping(&health, true, at(200));
+    assert_false(http_health_interrupt(&health, &plan, at(0), at(1000)));
+    http_health_note_ping(&health, false, at(1200));
+    http_health_note_ping(&health, true, at(1500));
+    assert_true(http_health_interrupt(&health, &plan, at(0), at(1500)));
+    assert_false(plan.falls_back);
+    assert_false(http_health_interrupt(&health, &plan, at(1500), at(1699)));
+    assert_true(http_health_interrupt(&health, &plan, at(1500), at(1700)));
+    assert_true(plan.falls_back);
+    assert_int_equal(plan.connect_timeout_ms, 2000);
+    (void)http_health_record(&health, &plan, HTTP_ENDING_UNCONNECTED, at(3700));
+    plan = begin(&health, 3700);
+    assert_false(http_health_interrupt(&health, &plan, at(3700), at(5000)));
 }
