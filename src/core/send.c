@@ -14,6 +14,9 @@ enum { FIRST_RELEASE_REPLY_MS_MAX = 2000 };
 /* An acquisition's requests end at most this long after its timeout: see wait_ms in lock.h. */
 enum { OVERTIME_MS_MAX = 10000 };
 
+/* A request on an open connection needs no more than this after a search for a better one. */
+enum { AFTER_SEARCH_MS_MAX = REPLY_MS_MIN };
+
 static struct instant part_of_lease_until(const struct step *step, int64_t parts)
 {
     int64_t wait_ms = step->machine->config.lease_ms / parts;
@@ -82,7 +85,7 @@ static struct instant patient_until(const struct step *step, enum request_kind k
     return duration_to_ms(instant_until(now, end)) / 2 >= PATIENT_MS ? until : (struct instant){0};
 }
 
-/* Returns the value for request.search_until. A search leaves a quarter of a heartbeat's time for
+/* Returns the value for request.search_until. A search leaves part of a heartbeat's time for
  * the old connection. Holders stop their work soon after the lock is at risk, so the time ends
  * then, just after the retry that hold.c schedules for that moment. */
 static struct instant search_until(const struct step *step, struct instant give_up_at)
@@ -91,8 +94,10 @@ static struct instant search_until(const struct step *step, struct instant give_
     struct instant last_try = instant_add(hold_risk_at(step->machine),
                                           duration_from_ms(step->machine->config.lease_ms / 50));
     struct instant end = instant_before(now, last_try) ? last_try : give_up_at;
+    struct duration quarter = duration_scale(instant_until(now, end), 1, 4);
 
-    return instant_add(now, duration_scale(instant_until(now, end), 3, 4));
+    return (struct instant){end.ns -
+                            duration_min(quarter, duration_from_ms(AFTER_SEARCH_MS_MAX)).ns};
 }
 
 /* Returns the value for request.waiter_limit, which asks the backend to wake this waiter early. It

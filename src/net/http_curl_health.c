@@ -59,7 +59,7 @@ static void begin_probe(struct http_health *health, struct http_plan *plan)
     } else if (health->probe_pause_ms < PROBE_PAUSE_MS_MAX) {
         health->probe_pause_ms *= 2;
     }
-    if (plan->search_until.ns != 0) {
+    if (plan->search_until.ns != 0 && !health->all_closed) {
         limit_connecting(plan, search_ms(plan));
     }
 }
@@ -225,17 +225,26 @@ void http_health_note_ping(struct http_health *health, bool answered, struct ins
     health->address_down = !answered;
 }
 
-/* After an outage, little of the lease may be left, so a lookup gets only a moment. One that began
- * during the outage was probably lost, and is first repeated. */
+/* True if a slow lookup may not use all of its time. After an outage, little of the lease may be
+ * left. A probe, or a lookup that follows one that hung, must end with the heartbeat's search. */
+static bool is_urgent(const struct http_health *health, const struct http_plan *plan,
+                      struct instant now)
+{
+    bool search_is_over = plan->search_until.ns != 0 && !instant_before(now, plan->search_until);
+
+    return health->address_up_at.ns != 0 ||
+           (search_is_over && (plan->probe || health->lookup_hung));
+}
+
 bool http_health_interrupt(struct http_health *health, struct http_plan *plan,
                            struct instant asked_at, struct instant now)
 {
-    if (health->address_up_at.ns == 0) {
-        return false;
+    if (instant_before(asked_at, health->address_up_at)) {
+        return true; /* the lookup was probably lost in the outage, so it is repeated */
     }
-    return instant_before(asked_at, health->address_up_at) ||
-           (ms_until(asked_at, now) >= HTTP_QUICK_LOOKUP_MS &&
-            http_health_replan(health, plan, HTTP_ENDING_LOOKUP_HUNG, now));
+    return ms_until(asked_at, now) >= HTTP_QUICK_LOOKUP_MS && is_urgent(health, plan, now) &&
+           gives_up_on_lookup(health, plan, HTTP_ENDING_LOOKUP_HUNG) &&
+           http_health_replan(health, plan, HTTP_ENDING_LOOKUP_HUNG, now);
 }
 
 bool http_health_record(struct http_health *health, const struct http_plan *plan,

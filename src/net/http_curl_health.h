@@ -31,6 +31,7 @@ struct http_health {
     bool address_hung; /* such a request, or a retry, was sent and timed out */
     bool lookup_hung;  /* one of them ended as HTTP_ENDING_LOOKUP_HUNG */
     bool server_error; /* one of them ended as HTTP_ENDING_SERVER_ERROR */
+    bool all_closed;   /* a probe would have no connection to go back to */
     bool address_down; /* the last address does not answer pings */
     /* When it began to answer them again. Zero: it has not, or a request to it has failed since. */
     struct instant address_up_at;

@@ -19,6 +19,14 @@ void route_name_host(const struct transfer *transfer, char target[HTTP_HOST_SIZE
                    url.host, (unsigned)url.port);
 }
 
+struct http_plan route_plan(struct http_origin *origin, const struct http_request *request)
+{
+    struct http_health *health = &origin->health;
+
+    health->all_closed = health->server_error && !http_curl_sockets_has_usable(&origin->sockets);
+    return http_health_plan(health, request, clock_now());
+}
+
 bool route_prepare(struct transfer *transfer)
 {
     const struct http_plan *plan = &transfer->plan;

@@ -9,6 +9,9 @@
 /* Writes the request's destination as "host:port". */
 void route_name_host(const struct transfer *transfer, char target[HTTP_HOST_SIZE]);
 
+/* Returns the first plan for a request. */
+struct http_plan route_plan(struct http_origin *origin, const struct http_request *request);
+
 /* Prepares the easy handle for a try with transfer->plan. False if there is no memory. */
 bool route_prepare(struct transfer *transfer);
 

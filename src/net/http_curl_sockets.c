@@ -143,6 +143,19 @@ size_t http_curl_sockets_count_idle(const struct http_curl_sockets *sockets, siz
     return count;
 }
 
+bool http_curl_sockets_has_usable(const struct http_curl_sockets *sockets)
+{
+    for (size_t i = 0; i < sockets->count; i++) {
+        const struct http_curl_socket *socket = &sockets->open[i];
+
+        if (socket->port != 0 && !is_doubtful(sockets, socket) &&
+            !(socket->idle && has_input(socket->fd))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void http_curl_sockets_doubt(struct http_curl_sockets *sockets, struct instant sent_at)
 {
     if (instant_before(sockets->silent_since, sent_at)) {

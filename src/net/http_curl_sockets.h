@@ -61,6 +61,9 @@ void http_curl_sockets_set_idle(struct http_curl_sockets *sockets, int port,
 size_t http_curl_sockets_count_idle(const struct http_curl_sockets *sockets, size_t wanted,
                                     struct instant now);
 
+/* True if a connection could take a request, now or after its current one. */
+bool http_curl_sockets_has_usable(const struct http_curl_sockets *sockets);
+
 /* Records that a request sent at sent_at has timed out. Connections that were last used before then
  * count as stale. */
 void http_curl_sockets_doubt(struct http_curl_sockets *sockets, struct instant sent_at);

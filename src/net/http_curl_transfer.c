@@ -227,7 +227,7 @@ bool transfer_start(struct transfer *transfer, const struct http_request *reques
         .retry_after_ms = -1,
         .crc32 = -1,
     };
-    transfer->plan = http_health_plan(&transfer->origin->health, request, clock_now());
+    transfer->plan = route_plan(transfer->origin, request);
     transfer->sent.size_max = SENT_SIZE_MAX;
     transfer->received.size_max =
         request->reply_size_max > 0 ? request->reply_size_max : HTTP_BODY_SIZE_MAX;

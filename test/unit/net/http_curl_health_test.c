@@ -224,3 +224,17 @@ TEST(the_end_of_an_outage_repeats_the_lookup_and_then_gives_the_last_address_one
     plan = begin(&health, 3700);
     assert_false(http_health_interrupt(&health, &plan, at(3700), at(5000)));
 }
+
+TEST(without_an_open_connection_only_the_lookup_of_a_probe_is_cut_short)
+{
+    struct http_health health = {.knows_address = true, .all_closed = true};
+    struct http_request request = {.give_up_at = at(3000), .search_until = at(900)};
+    struct http_plan plan;
+
+    end_twice(&health, HTTP_ENDING_SERVER_ERROR);
+    plan = http_health_plan(&health, &request, at(0));
+    assert_int_equal(plan.connect_timeout_ms, 2000);
+    assert_false(http_health_interrupt(&health, &plan, at(0), at(899)));
+    assert_true(http_health_interrupt(&health, &plan, at(0), at(900)));
+    assert_true(plan.falls_back);
+}
