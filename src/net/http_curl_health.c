@@ -178,12 +178,12 @@ static void note_failure(struct http_health *health, const struct http_plan *pla
     health->unresolved = ending == HTTP_ENDING_UNRESOLVED;
 }
 
-/* A handshake takes up to three round trips, and a request on an open connection one. */
+/* A probe that went back to an open connection too late would time out there, and so close it. */
 static bool has_time_for_another_way(const struct http_health *health, const struct http_plan *plan,
                                      struct instant now)
 {
     return ms_until(now, plan->give_up_at) >
-           REPLY_MS + health->handshake_ms / (plan->probe ? 3 : 1);
+           REPLY_MS + (plan->probe ? health->error_ms : health->handshake_ms);
 }
 
 bool http_health_replan(struct http_health *health, struct http_plan *plan, enum http_ending ending,

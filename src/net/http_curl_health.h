@@ -35,6 +35,7 @@ struct http_health {
     bool address_down; /* the last address does not answer pings */
     /* When it began to answer them again. Zero: it has not, or a request to it has failed since. */
     struct instant address_up_at;
+    long error_ms;          /* how long the latest server error took to arrive */
     int64_t probe_pause_ms; /* the pause after the latest probe; 0 before the first */
     /* After a lookup has hung, requests use the last address without a lookup until then. Zero:
      * none has hung, or that address could not be reached either. INSTANT_NEVER: the next request

@@ -187,6 +187,10 @@ void route_record(const struct transfer *transfer, CURLcode code)
         http_curl_sockets_doubt(&origin->sockets, clock_now());
     } else if (transfer->reply.result == HTTP_REPLIED) {
         ending = transfer->reply.status < 500 ? HTTP_ENDING_GOOD : HTTP_ENDING_SERVER_ERROR;
+        if (ending == HTTP_ENDING_SERVER_ERROR) {
+            origin->health.error_ms =
+                (long)duration_to_ms(instant_until(transfer->sent_at, clock_now()));
+        }
         if (transfer->opened_socket) {
             origin->health.handshake_ms = handshake_ms(transfer->easy);
             keep_address(transfer);

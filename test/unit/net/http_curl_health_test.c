@@ -111,6 +111,8 @@ TEST(a_probe_that_cannot_connect_in_time_goes_back_to_the_open_connection)
     assert_int_equal(plan.connect_timeout_ms, 150);
     /* A request that is sent at the last moment would time out, and close that connection. */
     assert_false(http_health_replan(&health, &plan, HTTP_ENDING_UNCONNECTED, at(1500)));
+    health.error_ms = 1000;
+    assert_false(http_health_replan(&health, &plan, HTTP_ENDING_UNCONNECTED, at(500)));
     assert_true(http_health_replan(&health, &plan, HTTP_ENDING_UNCONNECTED, at(150)));
     assert_false(plan.probe);
     assert_false(http_health_replan(&health, &plan, HTTP_ENDING_BROKEN, at(160)));
