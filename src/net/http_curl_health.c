@@ -116,6 +116,7 @@ struct http_plan http_health_plan(struct http_health *health, const struct http_
         .began = now,
         .give_up_at = request->give_up_at,
         .connect_timeout_ms = CONNECT_TIMEOUT_MS,
+        .lookup_ms = ms_until(now, request->give_up_at) / 10,
         .search_until = request->search_until,
         .address_age_s = failing ? FAILING_ADDRESS_AGE_S : ADDRESS_AGE_S,
         .probe = failing && health->server_error && !instant_before(now, health->probe_at),
@@ -225,15 +226,14 @@ void http_health_note_ping(struct http_health *health, bool answered, struct ins
     health->address_down = !answered;
 }
 
-/* True if a slow lookup may not use all of its time. After an outage, little of the lease may be
- * left. A probe, or a lookup that follows one that hung, must end with the heartbeat's search. */
+/* True if a heartbeat needs the rest of its time for the last address. That overrides a lookup only
+ * if the address is known to be up, or a lookup has hung before. */
 static bool is_urgent(const struct http_health *health, const struct http_plan *plan,
                       struct instant now)
 {
-    bool search_is_over = plan->search_until.ns != 0 && !instant_before(now, plan->search_until);
-
-    return health->address_up_at.ns != 0 ||
-           (search_is_over && (plan->probe || health->lookup_hung));
+    return plan->search_until.ns != 0 &&
+           ms_until(now, plan->search_until) <= health->handshake_ms &&
+           (plan->probe || health->address_up_at.ns != 0 || health->lookup_hung);
 }
 
 bool http_health_interrupt(struct http_health *health, struct http_plan *plan,
@@ -242,7 +242,7 @@ bool http_health_interrupt(struct http_health *health, struct http_plan *plan,
     if (instant_before(asked_at, health->address_up_at)) {
         return true; /* the lookup was probably lost in the outage, so it is repeated */
     }
-    return ms_until(asked_at, now) >= HTTP_QUICK_LOOKUP_MS && is_urgent(health, plan, now) &&
+    return ms_until(asked_at, now) >= plan->lookup_ms && is_urgent(health, plan, now) &&
            gives_up_on_lookup(health, plan, HTTP_ENDING_LOOKUP_HUNG) &&
            http_health_replan(health, plan, HTTP_ENDING_LOOKUP_HUNG, now);
 }

@@ -53,6 +53,7 @@ struct http_plan {
     struct instant give_up_at;
     struct instant search_until; /* as in http_request */
     long connect_timeout_ms;
+    long lookup_ms;      /* a name lookup does not give way to the last address before this */
     long address_age_s;  /* the result of an older name lookup is not used */
     bool probe;          /* it opens a new connection, in search of a server that works */
     bool looks_up_again; /* its first name lookup has failed */

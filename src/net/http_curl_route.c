@@ -117,7 +117,8 @@ void route_watch(const struct transfer *transfer)
 {
     if (transfer->origin->ping_at.ns == 0 && may_be_stuck(transfer)) {
         transfer->origin->ping_at =
-            instant_add(clock_now(), duration_from_ms(HTTP_QUICK_LOOKUP_MS));
+            instant_add(clock_now(), duration_min(duration_from_ms(HTTP_QUICK_LOOKUP_MS),
+                                                  duration_from_ms(transfer->plan.lookup_ms)));
     }
 }
 

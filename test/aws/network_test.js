@@ -109,7 +109,7 @@ const CONDITIONS = {
     "an outage, after which lookups fail": { lease: 30, later: { down: true, ...NO_NAMES }, upAfterMs: 17000 },
     "an outage, after which lookups hang": { lease: 20, later: { down: true, ...NO_ANSWERS }, upAfterMs: 12500 },
     "such an outage with IPv6": { lease: 20, faults: { ipv6: true }, later: { down: true, ...NO_ANSWERS }, upAfterMs: 12500 },
-    "the address moves, and a lookup is lost": { lease: 16, later: { ...MOVED, lostLookups: 1 } },
+    "the address moves, and a lookup is lost": { lease: 17, later: { ...MOVED, lostLookups: 1 } },
     "the name is gone, and its last address has a new owner": {
         later: { connections: "closed", oldStranger: true, ...EMPTY }, status: 76, replies: { 200: 1 }, says: /certificate.*last address/
     },
