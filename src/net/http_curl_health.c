@@ -116,7 +116,8 @@ struct http_plan http_health_plan(struct http_health *health, const struct http_
         .began = now,
         .give_up_at = request->give_up_at,
         .connect_timeout_ms = CONNECT_TIMEOUT_MS,
-        .lookup_ms = ms_until(now, request->give_up_at) / 10,
+        .lookup_ms = request->search_until.ns != 0 ? ms_until(now, request->give_up_at) / 10
+                                                   : HTTP_QUICK_LOOKUP_MS,
         .search_until = request->search_until,
         .address_age_s = failing ? FAILING_ADDRESS_AGE_S : ADDRESS_AGE_S,
         .probe = failing && health->server_error && !instant_before(now, health->probe_at),
@@ -226,14 +227,20 @@ void http_health_note_ping(struct http_health *health, bool answered, struct ins
     health->address_down = !answered;
 }
 
-/* True if a heartbeat needs the rest of its time for the last address. That overrides a lookup only
- * if the address is known to be up, or a lookup has hung before. */
+/* True if a slow lookup should give way now. A heartbeat waits until it needs the rest of its time
+ * for the last address, and a little longer if that answers with errors. Other requests do not say
+ * how much time their callers have, and after an outage it may be little. */
 static bool is_urgent(const struct http_health *health, const struct http_plan *plan,
                       struct instant now)
 {
-    return plan->search_until.ns != 0 &&
-           ms_until(now, plan->search_until) <= health->handshake_ms &&
-           (plan->probe || health->address_up_at.ns != 0 || health->lookup_hung);
+    bool after_outage = health->address_up_at.ns != 0;
+    long needed_ms = health->server_error ? 0 : health->handshake_ms;
+
+    if (plan->search_until.ns == 0) {
+        return after_outage;
+    }
+    return ms_until(now, plan->search_until) <= needed_ms &&
+           (after_outage || plan->probe || health->lookup_hung);
 }
 
 bool http_health_interrupt(struct http_health *health, struct http_plan *plan,

@@ -212,15 +212,14 @@ TEST(the_end_of_an_outage_repeats_the_lookup_and_then_gives_the_last_address_one
     struct http_health health = {.knows_address = true};
     struct http_plan plan = begin(&health, 0);
 
-    plan.search_until = at(900);
     http_health_note_ping(&health, true, at(200));
     assert_false(http_health_interrupt(&health, &plan, at(0), at(1000)));
     http_health_note_ping(&health, false, at(1200));
     http_health_note_ping(&health, true, at(1500));
     assert_true(http_health_interrupt(&health, &plan, at(0), at(1500)));
     assert_false(plan.falls_back);
-    assert_false(http_health_interrupt(&health, &plan, at(1500), at(1999)));
-    assert_true(http_health_interrupt(&health, &plan, at(1500), at(2000)));
+    assert_false(http_health_interrupt(&health, &plan, at(1500), at(1699)));
+    assert_true(http_health_interrupt(&health, &plan, at(1500), at(1700)));
     assert_true(plan.falls_back);
     assert_int_equal(plan.connect_timeout_ms, 2000);
     (void)http_health_record(&health, &plan, HTTP_ENDING_UNCONNECTED, at(3700));
@@ -238,7 +237,19 @@ TEST(without_an_open_connection_only_the_lookup_of_a_probe_is_cut_short)
     end_twice(&health, HTTP_ENDING_SERVER_ERROR);
     plan = http_health_plan(&health, &request, at(0));
     assert_int_equal(plan.connect_timeout_ms, 2000);
-    assert_false(http_health_interrupt(&health, &plan, at(0), at(499)));
-    assert_true(http_health_interrupt(&health, &plan, at(0), at(500)));
+    assert_false(http_health_interrupt(&health, &plan, at(0), at(899)));
+    assert_true(http_health_interrupt(&health, &plan, at(0), at(900)));
     assert_true(plan.falls_back);
+}
+
+TEST(after_an_outage_a_heartbeat_gives_its_lookup_the_time_that_it_can_spare)
+{
+    struct http_health health = {.knows_address = true, .address_down = true, .handshake_ms = 400};
+    struct http_request request = {.give_up_at = at(5000), .search_until = at(1500)};
+    struct http_plan plan = http_health_plan(&health, &request, at(0));
+
+    http_health_note_ping(&health, true, at(100));
+    assert_false(http_health_interrupt(&health, &plan, at(100), at(1099)));
+    assert_false(http_health_interrupt(&health, &plan, at(601), at(1100)));
+    assert_true(http_health_interrupt(&health, &plan, at(600), at(1100)));
 }
