@@ -19,6 +19,8 @@ enum {
     /* After a lookup has hung, there is no other for this long, so that several retries reach the
      * last address. A longer pause would find a server that has moved too late. */
     LOOKUP_PAUSE_MS = 1000,
+    /* This is enough for a name server whose cache has expired during an outage. */
+    SLOW_LOOKUP_MS = 700,
 };
 
 static long ms_until(struct instant now, struct instant end)
@@ -107,6 +109,16 @@ static bool skips_lookup(const struct http_health *health, const struct http_pla
            (instant_before(now, health->look_up_at) && !prefers_lookup);
 }
 
+/* A lookup takes a round trip, which is up to half of a handshake. */
+static long least_lookup_ms(const struct http_health *health, const struct http_request *request,
+                            struct instant now)
+{
+    long ms =
+        request->search_until.ns != 0 ? ms_until(now, request->give_up_at) / 10 : SLOW_LOOKUP_MS;
+
+    return ms > health->handshake_ms / 2 ? ms : health->handshake_ms / 2;
+}
+
 struct http_plan http_health_plan(struct http_health *health, const struct http_request *request,
                                   struct instant now)
 {
@@ -116,8 +128,7 @@ struct http_plan http_health_plan(struct http_health *health, const struct http_
         .began = now,
         .give_up_at = request->give_up_at,
         .connect_timeout_ms = CONNECT_TIMEOUT_MS,
-        .lookup_ms = request->search_until.ns != 0 ? ms_until(now, request->give_up_at) / 10
-                                                   : HTTP_QUICK_LOOKUP_MS,
+        .lookup_ms = least_lookup_ms(health, request, now),
         .search_until = request->search_until,
         .address_age_s = failing ? FAILING_ADDRESS_AGE_S : ADDRESS_AGE_S,
         .probe = failing && health->server_error && !instant_before(now, health->probe_at),
@@ -228,18 +239,17 @@ void http_health_note_ping(struct http_health *health, bool answered, struct ins
 }
 
 /* True if a slow lookup should give way now. A heartbeat waits until it needs the rest of its time
- * for the last address, and a little longer if that answers with errors. Other requests do not say
- * how much time their callers have, and after an outage it may be little. */
+ * for the last address. Other requests do not say how much time their callers have, and after an
+ * outage it may be little. */
 static bool is_urgent(const struct http_health *health, const struct http_plan *plan,
                       struct instant now)
 {
     bool after_outage = health->address_up_at.ns != 0;
-    long needed_ms = health->server_error ? 0 : health->handshake_ms;
 
     if (plan->search_until.ns == 0) {
         return after_outage;
     }
-    return ms_until(now, plan->search_until) <= needed_ms &&
+    return ms_until(now, plan->search_until) <= health->handshake_ms &&
            (after_outage || plan->probe || health->lookup_hung);
 }
 

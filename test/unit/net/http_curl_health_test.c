@@ -218,8 +218,8 @@ TEST(the_end_of_an_outage_repeats_the_lookup_and_then_gives_the_last_address_one
     http_health_note_ping(&health, true, at(1500));
     assert_true(http_health_interrupt(&health, &plan, at(0), at(1500)));
     assert_false(plan.falls_back);
-    assert_false(http_health_interrupt(&health, &plan, at(1500), at(1699)));
-    assert_true(http_health_interrupt(&health, &plan, at(1500), at(1700)));
+    assert_false(http_health_interrupt(&health, &plan, at(1500), at(2199)));
+    assert_true(http_health_interrupt(&health, &plan, at(1500), at(2200)));
     assert_true(plan.falls_back);
     assert_int_equal(plan.connect_timeout_ms, 2000);
     (void)http_health_record(&health, &plan, HTTP_ENDING_UNCONNECTED, at(3700));
@@ -237,8 +237,8 @@ TEST(without_an_open_connection_only_the_lookup_of_a_probe_is_cut_short)
     end_twice(&health, HTTP_ENDING_SERVER_ERROR);
     plan = http_health_plan(&health, &request, at(0));
     assert_int_equal(plan.connect_timeout_ms, 2000);
-    assert_false(http_health_interrupt(&health, &plan, at(0), at(899)));
-    assert_true(http_health_interrupt(&health, &plan, at(0), at(900)));
+    assert_false(http_health_interrupt(&health, &plan, at(0), at(499)));
+    assert_true(http_health_interrupt(&health, &plan, at(0), at(500)));
     assert_true(plan.falls_back);
 }
 
@@ -252,4 +252,12 @@ TEST(after_an_outage_a_heartbeat_gives_its_lookup_the_time_that_it_can_spare)
     assert_false(http_health_interrupt(&health, &plan, at(100), at(1099)));
     assert_false(http_health_interrupt(&health, &plan, at(601), at(1100)));
     assert_true(http_health_interrupt(&health, &plan, at(600), at(1100)));
+}
+
+TEST(a_slow_link_gives_a_lookup_at_least_a_round_trip)
+{
+    struct http_health health = {.handshake_ms = 1300};
+    struct http_request request = {.give_up_at = at(2500), .search_until = at(1500)};
+
+    assert_int_equal(http_health_plan(&health, &request, at(0)).lookup_ms, 650);
 }
