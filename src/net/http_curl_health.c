@@ -19,8 +19,6 @@ enum {
     /* After a lookup has hung, there is no other for this long, so that several retries reach the
      * last address. A longer pause would find a server that has moved too late. */
     LOOKUP_PAUSE_MS = 1000,
-    /* This is enough for a name server whose cache has expired during an outage. */
-    SLOW_LOOKUP_MS = 700,
 };
 
 static long ms_until(struct instant now, struct instant end)
@@ -110,13 +108,9 @@ static bool skips_lookup(const struct http_health *health, const struct http_pla
 }
 
 /* A lookup takes a round trip, which is up to half of a handshake. */
-static long least_lookup_ms(const struct http_health *health, const struct http_request *request,
-                            struct instant now)
+static long least_lookup_ms(const struct http_health *health, long request_ms)
 {
-    long ms =
-        request->search_until.ns != 0 ? ms_until(now, request->give_up_at) / 10 : SLOW_LOOKUP_MS;
-
-    return ms > health->handshake_ms / 2 ? ms : health->handshake_ms / 2;
+    return request_ms / 10 > health->handshake_ms / 2 ? request_ms / 10 : health->handshake_ms / 2;
 }
 
 struct http_plan http_health_plan(struct http_health *health, const struct http_request *request,
@@ -128,7 +122,7 @@ struct http_plan http_health_plan(struct http_health *health, const struct http_
         .began = now,
         .give_up_at = request->give_up_at,
         .connect_timeout_ms = CONNECT_TIMEOUT_MS,
-        .lookup_ms = least_lookup_ms(health, request, now),
+        .lookup_ms = least_lookup_ms(health, ms_until(now, request->give_up_at)),
         .search_until = request->search_until,
         .address_age_s = failing ? FAILING_ADDRESS_AGE_S : ADDRESS_AGE_S,
         .probe = failing && health->server_error && !instant_before(now, health->probe_at),
@@ -238,19 +232,14 @@ void http_health_note_ping(struct http_health *health, bool answered, struct ins
     health->address_down = !answered;
 }
 
-/* True if a slow lookup should give way now. A heartbeat waits until it needs the rest of its time
- * for the last address. Other requests do not say how much time their callers have, and after an
- * outage it may be little. */
+/* True if a heartbeat needs the rest of its time for the last address. That overrides a lookup only
+ * if the address is known to be up, or a lookup has hung before. */
 static bool is_urgent(const struct http_health *health, const struct http_plan *plan,
                       struct instant now)
 {
-    bool after_outage = health->address_up_at.ns != 0;
-
-    if (plan->search_until.ns == 0) {
-        return after_outage;
-    }
-    return ms_until(now, plan->search_until) <= health->handshake_ms &&
-           (after_outage || plan->probe || health->lookup_hung);
+    return plan->search_until.ns != 0 &&
+           ms_until(now, plan->search_until) <= health->handshake_ms &&
+           (plan->probe || health->address_up_at.ns != 0 || health->lookup_hung);
 }
 
 bool http_health_interrupt(struct http_health *health, struct http_plan *plan,

@@ -186,7 +186,6 @@ void route_record(const struct transfer *transfer, CURLcode code)
 
     if (is_misdirected(transfer)) {
         http_curl_sockets_doubt(&origin->sockets, clock_now());
-        origin->health.look_up_at = (struct instant){0};
     } else if (transfer->reply.result == HTTP_REPLIED) {
         ending = transfer->reply.status < 500 ? HTTP_ENDING_GOOD : HTTP_ENDING_SERVER_ERROR;
         if (ending == HTTP_ENDING_SERVER_ERROR) {

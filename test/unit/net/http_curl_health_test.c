@@ -212,14 +212,15 @@ TEST(the_end_of_an_outage_repeats_the_lookup_and_then_gives_the_last_address_one
     struct http_health health = {.knows_address = true};
     struct http_plan plan = begin(&health, 0);
 
+    plan.search_until = at(900);
     http_health_note_ping(&health, true, at(200));
     assert_false(http_health_interrupt(&health, &plan, at(0), at(1000)));
     http_health_note_ping(&health, false, at(1200));
     http_health_note_ping(&health, true, at(1500));
     assert_true(http_health_interrupt(&health, &plan, at(0), at(1500)));
     assert_false(plan.falls_back);
-    assert_false(http_health_interrupt(&health, &plan, at(1500), at(2199)));
-    assert_true(http_health_interrupt(&health, &plan, at(1500), at(2200)));
+    assert_false(http_health_interrupt(&health, &plan, at(1500), at(1999)));
+    assert_true(http_health_interrupt(&health, &plan, at(1500), at(2000)));
     assert_true(plan.falls_back);
     assert_int_equal(plan.connect_timeout_ms, 2000);
     (void)http_health_record(&health, &plan, HTTP_ENDING_UNCONNECTED, at(3700));
@@ -260,4 +261,12 @@ TEST(a_slow_link_gives_a_lookup_at_least_a_round_trip)
     struct http_request request = {.give_up_at = at(2500), .search_until = at(1500)};
 
     assert_int_equal(http_health_plan(&health, &request, at(0)).lookup_ms, 650);
+}
+
+TEST(a_waiter_keeps_its_lookup_after_an_outage)
+{
+    struct http_health health = {.knows_address = true, .address_up_at = at(100)};
+    struct http_plan plan = begin(&health, 100);
+
+    assert_false(http_health_interrupt(&health, &plan, at(100), at(2000)));
 }
