@@ -27,6 +27,13 @@ const CALLERS = {
     "dash, without job control signals": { line: `env --ignore-signal=TSTP,TTIN,TTOU dash -c '${STEPS}'` }
 };
 
+/* Under timeout(1), SIGINT comes twice: from the terminal and from timeout. Perl's own exit removes the handler, so the
+ * second one could kill it. The work also ends when its file is gone, since a bare command can outlive its caller. */
+const WORK = `use POSIX "_exit";
+    $SIG{INT} = sub { _exit $ARGV[0] } if @ARGV;
+    syswrite STDERR, "ready>";
+    sleep 1 while -e "work";`;
+
 /* Each of the keys is typed after another "ready>". The manual states the limit: the caller does not get that ^C.
  * With bareMisses, ^C does not reach the bare command, so the test ends its work after the key has been echoed. */
 const COMMANDS = {
@@ -64,11 +71,10 @@ function processesIn(directory)
 async function goesOn(caller, command, locks)
 {
     const directory = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-ctrl-c-")));
-    /* The work also ends when its file is gone, since a bare command can outlive its caller. */
     const files = {
         first: `#!/bin/sh\nexec ${locks.map(name => `"$DDBLOCK" run --file locks ${name} -- `).join("")}${command.line}\n`,
         next: "#!/bin/sh\necho went on\n",
-        work: '$SIG{INT} = sub { exit $ARGV[0] } if @ARGV; syswrite STDERR, "ready>"; sleep 1 while -e "work"',
+        work: WORK,
         steps: "./first ./next\n",
         Makefile: "all:\n\t./first\n\t./next\n"
     };
