@@ -70,9 +70,7 @@ static void fail_request(struct holder *holder, bool silent)
     step(holder, EVENT_REPLY, &failed);
 }
 
-/* Returns the time from the first heartbeat to the last try that could renew the lock with spare_ms
- * of the lease left. */
-static int64_t survived_ms(int64_t lease_ms, int64_t spare_ms, bool silent, uint32_t seed)
+static void run_to_first_heartbeat(struct holder *holder, int64_t lease_ms)
 {
     const struct machine_config config = {
         .kind = DDBLOCK_FAIL_OPEN,
@@ -81,14 +79,22 @@ static int64_t survived_ms(int64_t lease_ms, int64_t spare_ms, bool silent, uint
         .poll = duration_from_ms(100),
         .drift_ppm = 500,
     };
+
+    machine_init(&holder->machine, &config, &(struct machine_params){0});
+    step(holder, EVENT_ACQUIRE, NULL);
+    step(holder, EVENT_REPLY, &(struct outcome){.kind = OUTCOME_APPLIED, .token = 1});
+    assert_true(await_request(holder));
+}
+
+/* Returns the time from the first heartbeat to the last try that could renew the lock with spare_ms
+ * of the lease left. */
+static int64_t survived_ms(int64_t lease_ms, int64_t spare_ms, bool silent, uint32_t seed)
+{
     struct holder holder = {.random = seed};
     struct instant first;
     struct instant last;
 
-    machine_init(&holder.machine, &config, &(struct machine_params){0});
-    step(&holder, EVENT_ACQUIRE, NULL);
-    step(&holder, EVENT_REPLY, &(struct outcome){.kind = OUTCOME_APPLIED, .token = 1});
-    assert_true(await_request(&holder));
+    run_to_first_heartbeat(&holder, lease_ms);
     first = last = holder.now;
     while (await_request(&holder) &&
            instant_before(after_ms(holder.now, REPLY_MS + spare_ms), holder.machine.deadline)) {
@@ -139,4 +145,20 @@ TEST(the_table_has_the_worst_cases)
     }
     (void)fclose(page);
     assert_int_equal(rows, 3);
+}
+
+static int64_t search_ms(int64_t lease_ms)
+{
+    struct holder holder = {0};
+
+    run_to_first_heartbeat(&holder, lease_ms);
+    return duration_to_ms(instant_until(holder.now, holder.effects.request.search_until));
+}
+
+/* With these leases, about 1.06 s and 21.2 s remain until the last try before the job is stopped.
+ */
+TEST(a_search_for_a_connection_leaves_a_quarter_of_the_time_but_at_most_a_second)
+{
+    assert_in_range(search_ms(3000), 780, 810);
+    assert_in_range(search_ms(60000), 20100, 20300);
 }

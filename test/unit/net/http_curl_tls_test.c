@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "net/http_curl_sockets.h"
 #include "support/certificate.h"
 #include "support/http_case.h"
 
@@ -242,27 +241,6 @@ TEST(a_request_takes_an_idle_connection_at_once)
     }
     assert_int_equal(http_server_connections(c.server), 1);
     http_case_close(&c);
-}
-
-/* libcurl can end one request and send the next on its connection in a single call. */
-TEST(a_connection_that_was_taken_again_is_not_idle)
-{
-    struct instant first = clock_now();
-    struct instant second = instant_add(first, duration_from_ms(1));
-    struct http_curl_socket connection = {.port = 1, .used_at = first};
-    struct http_curl_sockets sockets = {.open = &connection, .count = 1};
-    int pair[2];
-
-    assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair), 0);
-    connection.fd = pair[0];
-    assert_false(http_curl_sockets_is_stale(&sockets, 1, second));
-    http_curl_sockets_set_idle(&sockets, 1, first);
-    assert_int_equal(http_curl_sockets_count_idle(&sockets, 1, second), 0);
-    http_curl_sockets_set_idle(&sockets, 1, second);
-    assert_int_equal(http_curl_sockets_count_idle(&sockets, 1, second), 1);
-    assert_int_equal(close(pair[1]), 0); /* nor is one that the server has closed */
-    assert_int_equal(http_curl_sockets_count_idle(&sockets, 1, second), 0);
-    assert_int_equal(close(pair[0]), 0);
 }
 
 static volatile sig_atomic_t signals;

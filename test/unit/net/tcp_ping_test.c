@@ -2,6 +2,7 @@
 #include "support/testing.h"
 
 #include <netinet/in.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -39,5 +40,25 @@ TEST(a_port_answers_once_it_listens_and_gets_no_data)
     assert_int_equal(step(&ping, port, 1999), TCP_PING_NO_NEWS);
     assert_int_equal(ping.open, 0);
     (void)close(accepted);
+    (void)close(server);
+}
+
+TEST(an_ipv6_address_answers)
+{
+    struct sockaddr_in6 address = {.sin6_family = AF_INET6, .sin6_addr = IN6ADDR_LOOPBACK_INIT};
+    socklen_t size = sizeof(address);
+    struct tcp_ping ping = {0};
+    struct instant now = {0};
+    int server = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+    if (bind(server, (struct sockaddr *)&address, size) != 0) {
+        (void)close(server);
+        skip(); /* this machine has no IPv6 */
+    }
+    assert_int_equal(getsockname(server, (struct sockaddr *)&address, &size), 0);
+    assert_int_equal(listen(server, 1), 0);
+    assert_int_equal(tcp_ping_step(&ping, "::1", ntohs(address.sin6_port), now), TCP_PING_NO_NEWS);
+    assert_int_equal(poll(&(struct pollfd){.fd = server, .events = POLLIN}, 1, 30000), 1);
+    assert_int_equal(tcp_ping_step(&ping, "::1", ntohs(address.sin6_port), now), TCP_PING_ANSWERED);
     (void)close(server);
 }
