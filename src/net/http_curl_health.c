@@ -19,6 +19,8 @@ enum {
     /* After a lookup has hung, there is no other for this long, so that several retries reach the
      * last address. A longer pause would find a server that has moved too late. */
     LOOKUP_PAUSE_MS = 1000,
+    /* This is enough for a nearby name server, and takes little from those retries. */
+    BRIEF_LOOKUP_MS = 40,
 };
 
 static long ms_until(struct instant now, struct instant end)
@@ -107,6 +109,17 @@ static bool skips_lookup(const struct http_health *health, const struct http_pla
            (instant_before(now, health->look_up_at) && !prefers_lookup);
 }
 
+/* If the last address fails as well, the server may have moved while a single query was lost.
+ * A short lease does not outlast the pause between lookups, so one heartbeat asks during it. A
+ * slow link has too few retries to spare that time. */
+static bool may_ask_briefly(const struct http_health *health, const struct http_plan *plan)
+{
+    return health->fallback_failed && !health->asked_briefly && health->handshake_ms < REPLY_MS &&
+           plan->search_until.ns != 0 &&
+           ms_until(plan->began, plan->give_up_at) >
+               BRIEF_LOOKUP_MS + health->handshake_ms + REPLY_MS;
+}
+
 /* A lookup takes a round trip, which is up to half of a handshake. */
 static long least_lookup_ms(const struct http_health *health, long request_ms)
 {
@@ -143,6 +156,9 @@ struct http_plan http_health_plan(struct http_health *health, const struct http_
     }
     if (plan.probe) {
         begin_probe(health, &plan);
+    } else if (skips_lookup(health, &plan, now) && may_ask_briefly(health, &plan)) {
+        health->asked_briefly = plan.asks_briefly = true;
+        plan.lookup_ms = BRIEF_LOOKUP_MS;
     } else if (skips_lookup(health, &plan, now)) {
         fall_back(health, &plan, now);
     } else if (health->look_up_at.ns != 0 && plan.search_until.ns != 0) {
@@ -178,6 +194,7 @@ static void note_failure(struct http_health *health, const struct http_plan *pla
     }
     if (plan->falls_back) {
         health->address_up_at = (struct instant){0};
+        health->fallback_failed = true;
     }
     health->unconnected |= ending == HTTP_ENDING_UNCONNECTED || ending == HTTP_ENDING_LOOKUP_HUNG;
     health->lookup_hung |= ending == HTTP_ENDING_LOOKUP_HUNG;
@@ -248,7 +265,15 @@ bool http_health_interrupt(struct http_health *health, struct http_plan *plan,
     if (instant_before(asked_at, health->address_up_at)) {
         return true; /* the lookup was probably lost in the outage, so it is repeated */
     }
-    return ms_until(asked_at, now) >= plan->lookup_ms && is_urgent(health, plan, now) &&
+    if (ms_until(asked_at, now) < plan->lookup_ms) {
+        return false;
+    }
+    if (plan->asks_briefly) {
+        plan->asks_briefly = false;
+        fall_back(health, plan, now);
+        return true;
+    }
+    return is_urgent(health, plan, now) &&
            gives_up_on_lookup(health, plan, HTTP_ENDING_LOOKUP_HUNG) &&
            http_health_replan(health, plan, HTTP_ENDING_LOOKUP_HUNG, now);
 }

@@ -24,15 +24,17 @@ enum http_ending {
 /* What has happened since the last good reply. Only the last fields outlast one. It starts zeroed.
  */
 struct http_health {
-    unsigned failures; /* requests that were under way together count as one */
-    bool unconnected;  /* one of them ran out of time before it had a connection */
-    bool unresolved;   /* the last one ended as HTTP_ENDING_UNRESOLVED */
-    bool fell_back;    /* one of them used the last address, which libcurl may have cached */
-    bool address_hung; /* such a request, or a retry, was sent and timed out */
-    bool lookup_hung;  /* one of them ended as HTTP_ENDING_LOOKUP_HUNG */
-    bool server_error; /* one of them ended as HTTP_ENDING_SERVER_ERROR */
-    bool all_closed;   /* a probe would have no connection to go back to */
-    bool address_down; /* the last address does not answer pings */
+    unsigned failures;    /* requests that were under way together count as one */
+    bool unconnected;     /* one of them ran out of time before it had a connection */
+    bool unresolved;      /* the last one ended as HTTP_ENDING_UNRESOLVED */
+    bool fell_back;       /* one of them used the last address, which libcurl may have cached */
+    bool fallback_failed; /* such a request has failed too */
+    bool address_hung;    /* such a request, or a retry, was sent and timed out */
+    bool lookup_hung;     /* one of them ended as HTTP_ENDING_LOOKUP_HUNG */
+    bool asked_briefly;   /* one of them had http_plan.asks_briefly */
+    bool server_error;    /* one of them ended as HTTP_ENDING_SERVER_ERROR */
+    bool all_closed;      /* a probe would have no connection to go back to */
+    bool address_down;    /* the last address does not answer pings */
     /* When it began to answer them again. Zero: it has not, or a request to it has failed since. */
     struct instant address_up_at;
     long error_ms;          /* how long the latest server error took to arrive */
@@ -57,6 +59,7 @@ struct http_plan {
     long address_age_s;  /* the result of an older name lookup is not used */
     bool probe;          /* it opens a new connection, in search of a server that works */
     bool looks_up_again; /* its first name lookup has failed */
+    bool asks_briefly;   /* its name lookup gives way right after lookup_ms */
     bool falls_back;     /* it uses the last address that worked instead of a lookup */
     unsigned failures;   /* http_health.failures when the request began */
 };

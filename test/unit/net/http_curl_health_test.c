@@ -270,3 +270,30 @@ TEST(a_waiter_keeps_its_lookup_after_an_outage)
 
     assert_false(http_health_interrupt(&health, &plan, at(100), at(2000)));
 }
+
+static struct http_plan begin_heartbeat(struct http_health *health, int64_t ms)
+{
+    struct http_request request = {.give_up_at = at(ms + 1000), .search_until = at(ms + 750)};
+
+    return http_health_plan(health, &request, at(ms));
+}
+
+TEST(one_heartbeat_asks_briefly_if_the_last_address_fails_on_a_fast_link)
+{
+    struct http_health health = {.knows_address = true, .look_up_at = at(1000)};
+    struct http_plan plan = begin_heartbeat(&health, 0);
+
+    assert_true(plan.falls_back);
+    (void)http_health_record(&health, &plan, HTTP_ENDING_SERVER_ERROR, at(10));
+    assert_true(begin(&health, 100).falls_back);
+    health.handshake_ms = 400;
+    assert_true(begin_heartbeat(&health, 100).falls_back);
+
+    health.handshake_ms = 10;
+    plan = begin_heartbeat(&health, 100);
+    assert_false(plan.falls_back);
+    assert_false(http_health_interrupt(&health, &plan, at(100), at(139)));
+    assert_true(http_health_interrupt(&health, &plan, at(100), at(140)));
+    assert_true(plan.falls_back);
+    assert_true(begin_heartbeat(&health, 200).falls_back);
+}
