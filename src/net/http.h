@@ -25,6 +25,9 @@ struct http_request {
     /* If this request looks for a better connection or address than the client has, it stops then,
      * and uses what the client has. Zero: there is no such limit. */
     struct instant search_until;
+    /* From then on, the caller has no time to recover from an overload, and retries often by
+     * itself. So the client adds no tries of its own. Zero: there is no such time. */
+    struct instant last_stretch_at;
     const char *url;       /* the origin to send to; NULL: the client's own */
     size_t reply_size_max; /* 0: HTTP_BODY_SIZE_MAX */
     bool may_lag;          /* not urgent: the client may report the reply a few ms late */

@@ -38,6 +38,11 @@ static bool is_patient(const struct http_plan *plan)
     return plan->connect_timeout_ms > CONNECT_TIMEOUT_MS;
 }
 
+static bool in_last_stretch(const struct http_plan *plan, struct instant now)
+{
+    return plan->last_stretch_at.ns != 0 && !instant_before(now, plan->last_stretch_at);
+}
+
 /* True if connecting has timed out, and no outage that is now over explains that. */
 static bool doubts_address(const struct http_health *health)
 {
@@ -83,10 +88,10 @@ static void fall_back(struct http_health *health, struct http_plan *plan, struct
     plan->falls_back = true;
     plan->address_age_s = ADDRESS_AGE_S; /* the address reaches libcurl through its cache */
     plan->connect_timeout_ms = CONNECT_TIMEOUT_MS;
-    if (doubts_address(health)) {
+    if (doubts_address(health) && !in_last_stretch(plan, now)) {
         limit_connecting(plan, short_try_ms(health, plan));
     }
-    if (health->address_hung && plan->search_until.ns != 0) {
+    if (health->address_hung && plan->search_until.ns != 0 && !in_last_stretch(plan, now)) {
         struct duration with_reply =
             duration_from_ms(2 * health->handshake_ms + search_ms(plan) / 2);
 
@@ -137,6 +142,7 @@ struct http_plan http_health_plan(struct http_health *health, const struct http_
         .connect_timeout_ms = CONNECT_TIMEOUT_MS,
         .lookup_ms = least_lookup_ms(health, ms_until(now, request->give_up_at)),
         .search_until = request->search_until,
+        .last_stretch_at = request->last_stretch_at,
         .address_age_s = failing ? FAILING_ADDRESS_AGE_S : ADDRESS_AGE_S,
         .probe = failing && health->server_error && !instant_before(now, health->probe_at),
         .failures = health->failures,
@@ -180,7 +186,7 @@ static void pause_probes(struct http_health *health, struct instant now)
 static bool gives_up_on_lookup(const struct http_health *health, const struct http_plan *plan,
                                enum http_ending ending)
 {
-    return ending == HTTP_ENDING_LOOKUP_HUNG && !health->address_down &&
+    return ending == HTTP_ENDING_LOOKUP_HUNG && !health->address_down && !plan->lookup_lost &&
            (!doubts_address(health) || health->lookup_hung || is_patient(plan));
 }
 
@@ -262,8 +268,11 @@ static bool is_urgent(const struct http_health *health, const struct http_plan *
 bool http_health_interrupt(struct http_health *health, struct http_plan *plan,
                            struct instant asked_at, struct instant now)
 {
+    /* A lookup that began in an outage was probably lost, so it is repeated. That makes all locks
+     * of a process connect at once, which those in their last stretch would not survive. */
     if (instant_before(asked_at, health->address_up_at)) {
-        return true; /* the lookup was probably lost in the outage, so it is repeated */
+        plan->lookup_lost = in_last_stretch(plan, now);
+        return !plan->lookup_lost;
     }
     if (ms_until(asked_at, now) < plan->lookup_ms) {
         return false;

@@ -53,13 +53,15 @@ struct http_health {
 struct http_plan {
     struct instant began;
     struct instant give_up_at;
-    struct instant search_until; /* as in http_request */
+    struct instant search_until;    /* as in http_request */
+    struct instant last_stretch_at; /* as in http_request */
     long connect_timeout_ms;
     long lookup_ms;      /* a name lookup does not give way to the last address before this */
     long address_age_s;  /* the result of an older name lookup is not used */
     bool probe;          /* it opens a new connection, in search of a server that works */
     bool looks_up_again; /* its first name lookup has failed */
     bool asks_briefly;   /* its name lookup gives way right after lookup_ms */
+    bool lookup_lost;    /* it waits for a lookup that began in an outage */
     bool falls_back;     /* it uses the last address that worked instead of a lookup */
     unsigned failures;   /* http_health.failures when the request began */
 };

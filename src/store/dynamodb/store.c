@@ -90,6 +90,7 @@ static void send(struct dynamodb_backend *self, struct pending_request *pending)
         .give_up_at = pending->submission.request->give_up_at,
         .patient_until = pending->submission.request->patient_until,
         .search_until = pending->submission.request->search_until,
+        .last_stretch_at = pending->submission.request->last_stretch_at,
         .may_lag = pending->submission.request->kind == REQUEST_RENEW,
     };
     ddblock_error error = {0};

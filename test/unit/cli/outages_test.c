@@ -162,3 +162,18 @@ TEST(a_search_for_a_connection_leaves_a_quarter_of_the_time_but_at_most_a_second
     assert_in_range(search_ms(3000), 780, 810);
     assert_in_range(search_ms(60000), 20100, 20300);
 }
+
+static int64_t last_stretch_ms(int64_t lease_ms)
+{
+    struct holder holder = {0};
+
+    run_to_first_heartbeat(&holder, lease_ms);
+    return duration_to_ms(
+        instant_until(holder.effects.request.last_stretch_at, holder.machine.deadline));
+}
+
+TEST(the_last_stretch_begins_after_the_lock_is_at_risk_and_lasts_at_most_3_s)
+{
+    assert_int_equal(last_stretch_ms(3000), 940);
+    assert_int_equal(last_stretch_ms(60000), 3000);
+}

@@ -271,9 +271,11 @@ TEST(a_waiter_keeps_its_lookup_after_an_outage)
     assert_false(http_health_interrupt(&health, &plan, at(100), at(2000)));
 }
 
+/* The last stretch of its lease begins at 5 s. */
 static struct http_plan begin_heartbeat(struct http_health *health, int64_t ms)
 {
-    struct http_request request = {.give_up_at = at(ms + 1000), .search_until = at(ms + 750)};
+    struct http_request request = {
+        .give_up_at = at(ms + 1000), .search_until = at(ms + 750), .last_stretch_at = at(5000)};
 
     return http_health_plan(health, &request, at(ms));
 }
@@ -296,4 +298,30 @@ TEST(one_heartbeat_asks_briefly_if_the_last_address_fails_on_a_fast_link)
     assert_true(http_health_interrupt(&health, &plan, at(100), at(140)));
     assert_true(plan.falls_back);
     assert_true(begin_heartbeat(&health, 200).falls_back);
+}
+
+TEST(in_the_last_stretch_the_end_of_an_outage_leaves_the_lookup_to_the_next_retry)
+{
+    struct http_health health = {.knows_address = true, .address_up_at = at(4900)};
+    struct http_plan plan = begin_heartbeat(&health, 4500);
+
+    assert_true(http_health_interrupt(&health, &plan, at(4500), at(4999)));
+    assert_false(http_health_interrupt(&health, &plan, at(4500), at(5000)));
+    (void)http_health_record(&health, &plan, HTTP_ENDING_LOOKUP_HUNG, at(5500));
+    plan = begin_heartbeat(&health, 5500);
+    assert_false(plan.falls_back);
+    assert_true(http_health_interrupt(&health, &plan, at(5500), at(6250)));
+    assert_true(plan.falls_back);
+}
+
+TEST(in_the_last_stretch_a_try_at_the_last_address_is_not_cut_short)
+{
+    struct http_health health = {.unconnected = true, .address_hung = true, .look_up_at = at(9000)};
+    struct http_plan plan = begin_heartbeat(&health, 4000);
+
+    assert_int_equal(plan.connect_timeout_ms, 200);
+    assert_int_equal(plan.give_up_at.ns, at(4375).ns);
+    plan = begin_heartbeat(&health, 5000);
+    assert_int_equal(plan.connect_timeout_ms, 2000);
+    assert_int_equal(plan.give_up_at.ns, at(6000).ns);
 }
