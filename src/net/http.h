@@ -26,7 +26,8 @@ struct http_request {
      * and uses what the client has. Zero: there is no such limit. */
     struct instant search_until;
     /* From then on, the caller has no time to recover from an overload, and retries often by
-     * itself. So the client adds no tries of its own. Zero: there is no such time. */
+     * itself. So the end of an outage does not restart the request, and a try at the last address
+     * is not cut short. Zero: there is no such time. */
     struct instant last_stretch_at;
     const char *url;       /* the origin to send to; NULL: the client's own */
     size_t reply_size_max; /* 0: HTTP_BODY_SIZE_MAX */

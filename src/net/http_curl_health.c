@@ -17,7 +17,8 @@ enum {
     PROBE_PAUSE_MS_FIRST = 1000,
     PROBE_PAUSE_MS_MAX = 8000,
     /* After a lookup has hung, there is no other for this long, so that several retries reach the
-     * last address. A longer pause would find a server that has moved too late. */
+     * last address. A longer pause would find a server that has moved too late. For the one
+     * exception, see may_ask_briefly(). */
     LOOKUP_PAUSE_MS = 1000,
     /* This is enough for a nearby name server, and takes little from those retries. */
     BRIEF_LOOKUP_MS = 40,
