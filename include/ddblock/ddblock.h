@@ -83,16 +83,16 @@ extern "C" {
 /* ------------------------------------------------------------------ versions */
 
 /* The version of these headers, as "MAJOR.MINOR.PATCH". */
-#define DDBLOCK_VERSION "0.5.1"
+#define DDBLOCK_VERSION "0.6.0"
 
 /* The first number of DDBLOCK_VERSION. */
 #define DDBLOCK_VERSION_MAJOR 0
 
 /* The second number of DDBLOCK_VERSION. */
-#define DDBLOCK_VERSION_MINOR 5
+#define DDBLOCK_VERSION_MINOR 6
 
 /* The third number of DDBLOCK_VERSION. */
-#define DDBLOCK_VERSION_PATCH 1
+#define DDBLOCK_VERSION_PATCH 0
 
 /* DDBLOCK_VERSION as one number, with a byte for each part. Older headers do not define it, and the
  * preprocessor then takes it as 0. So this tests for version 0.5.0 or later:
