@@ -1,7 +1,8 @@
 /* leader.c - a service of which one instance leads, while the others stand by: leader TABLE ADDRESS
  *
  * It waits for a table that is unreachable at the start, and campaigns again after a loss. SIGTERM
- * ends it within Docker's ten seconds, even if the table is silent. See docs/leader-election.md. */
+ * ends it within Docker's ten seconds, even if DynamoDB does not respond.
+ * See docs/leader-election.md. */
 #include <ddblock/ddblock.h>
 #include <inttypes.h>
 #include <signal.h>

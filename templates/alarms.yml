@@ -5,7 +5,7 @@
 # The metrics are those of programs (ddblock_metrics_prometheus), of "ddblock run --metrics-file" and of
 # "ddblock jobs --prometheus". Change the times in DdblockJobOverdue and DdblockJobHangs to those of your jobs.
 #
-# The rules take files with the same labels table, run and lock for one job on several machines. ddblock does not set
+# The rules treat files with the same labels table, run and lock as one job on several machines. ddblock does not set
 # the label table. Add it if you have several tables or lock files, as docs/monitoring.md shows.
 groups:
   - name: ddblock

@@ -101,7 +101,7 @@ end_waiters() {
     run -0 ddblock run -n "$LOCK" -- true
 }
 
-@test "after two leases of silence, a run waits for as long as its own lease, and says so" {
+@test "after two leases without a heartbeat, a run waits for as long as its own lease, and says so" {
     put_lock 3600000 $(($(date +%s%3N) - 70 * 60000))
     run -75 ddblock run -n --quiet --lease 1h "$LOCK" -- true
     [[ $output == *'probably dead'*'silent for two leases, a run waits'* ]]
