@@ -4,6 +4,8 @@
  *
  * Two processes write to an item of the table DATA, guarded by a lock in the table LOCKS. The first
  * is stopped between its last check of the lock and its write. The second takes the lock over. */
+#define _POSIX_C_SOURCE 200809L
+
 #include <ddblock/ddblock.h>
 #include <inttypes.h>
 #include <signal.h>

@@ -1,4 +1,6 @@
 /* poll.c - two locks in a loop around poll(2): poll FILE [STEPS] */
+#define _POSIX_C_SOURCE 200809L
+
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>

@@ -1,4 +1,6 @@
 /* sd_event.c - two locks in the loop of systemd's sd-event: sd_event FILE [STEPS] */
+#define _POSIX_C_SOURCE 200809L
+
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>

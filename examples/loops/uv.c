@@ -1,4 +1,6 @@
 /* uv.c - two locks in libuv's loop: uv FILE [STEPS] */
+#define _POSIX_C_SOURCE 200809L
+
 #include <signal.h>
 #include <stdio.h>
 #include <uv.h>

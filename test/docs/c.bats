@@ -190,6 +190,15 @@ C
     done
 }
 
+@test "the examples and the manual's whole programs compile with -std=c17" {
+    local flags
+    flags=$(pkg-config --cflags ddblock libcurl libuv libevent glib-2.0 libsystemd) ||
+        skip 'the library of an event loop is missing'
+    block README.md 'int main' c >program.c
+    # shellcheck disable=SC2086 # into words
+    cc -std=c17 -Wall -Werror -fsyntax-only $flags ./*.c "$ROOT"/examples/{,loops/}*.c
+}
+
 @test "the numeric version macros agree with the version" {
     cat >version.c <<'C'
 #include <ddblock/ddblock.h>

@@ -61,7 +61,6 @@ PYTHON
 @test "testing.md: C" {
     cat >test.c <<C
 #include <ddblock/ddblock.h>
-#include <unistd.h>
 $(block docs/testing.md lose c)
 int main(void)
 {
