@@ -68,6 +68,35 @@ setup() {
     [ -z "$output" ]
 }
 
+# The directories in which install.md says that the tool may be, for the whole system.
+system_directories() {
+    sed -nE 's#^\|.*\| .(/.*)/ddblock. \|$#\1#p' "$ROOT/docs/install.md"
+}
+
+@test "install.md lists the tool's path for each way to install" {
+    diff <(sed -nE 's#^\|.*\| .(.*)/bin/ddblock. \|$#\1#p' "$ROOT/docs/install.md" | sort) <({
+        grep -oP '(--prefix|-m venv) \K[\w/.~]+| ddblock \K\S+(?=/bin/)' "$ROOT/docs/install.md"
+        sed -n 's#^\(.*\)/bin.*#/\1#p' "$ROOT/debian/ddblock.install"
+    } | sort -u)
+}
+
+@test "every crontab and unit finds the tool after each installation, or says what to change" {
+    local start='^(ExecStart=|(\.Dl )?[0-9*][0-9*/,-]*( [0-9*/,-]+){4})' file directory
+    [ "$(system_directories | wc -l)" -ge 2 ]
+    run -0 grep -rlE "$start.*ddblock " "$ROOT"/{man,docs,examples,README.md}
+    for file in "${lines[@]}"; do
+        for directory in $(system_directories); do
+            echo "$file, with the tool in $directory"
+            if grep -qE "$start.* ddblock " "$file"; then
+                grep -E "^PATH=(.*:)?$directory(:|$)" "$file"
+            fi
+            if grep -qE "$start.*/ddblock " "$file"; then
+                grep -qF -e "$directory/ddblock" -e 'install.md#the-tools-path' "$file"
+            fi
+        done
+    done
+}
+
 @test "commands.md has the exit statuses of run" {
     diff <(sed -n '/^\.Sh EXIT STATUS/,/^\.El/s/^\.It \([1-9]\)/\1/p' "$ROOT/man/ddblock-run.1" | grep -oE '[0-9]+' | sort) \
         <(grep '^| [1-9]' "$ROOT/docs/commands.md" | cut -d '|' -f 2 | grep -oE '[0-9]+' | sort)

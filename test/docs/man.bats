@@ -67,11 +67,6 @@ same() {
     [[ $(mandoc -T html "$MAN/ddblock-run.1" | tr -s ' \n' ' ') == *"region. The default is "*AWS_DEFAULT_REGION* ]]
 }
 
-@test "every crontab line has the tool's full path" {
-    run -0 grep -rhE '^(\.Dl )?[0-9*][0-9*/,-]*( [0-9*/,-]+){4} .*ddblock' "$ROOT"/{man,docs,README.md}
-    run -1 grep -v ' /usr/local/bin/ddblock ' <<<"$output"
-}
-
 @test "every command has a page, and every page a subject" {
     local command
     for command in $(commands); do

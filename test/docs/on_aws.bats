@@ -17,9 +17,10 @@ setup() {
 }
 
 # as_cron PATTERN: runs the crontab's line that is like that, with its variables, and with the emulator's.
+# bin stands for /usr/local/bin, and usr/bin for /usr/bin.
 as_cron() {
     local crontab variables
-    crontab=$(block "$PAGE" ddblock crontab | sed "s#/usr/local/#$PWD/#g")
+    crontab=$(block "$PAGE" ddblock crontab | sed "s#/usr/local/#$PWD/#g; s#:/usr/bin#:$PWD/usr/bin&#")
     mapfile -t variables < <(grep '^[A-Z_]*=' <<<"$crontab")
     env -i HOME="$PWD" AWS_EC2_METADATA_DISABLED=true AWS_ENDPOINT_URL_DYNAMODB="$AWS_ENDPOINT_URL_DYNAMODB" \
         AWS_ACCESS_KEY_ID="$AWS_ACCESS_KEY_ID" AWS_SECRET_ACCESS_KEY=made-up "${variables[@]}" \
@@ -42,6 +43,16 @@ publishes() {
     [ "$output" = reported ]
     run -0 as_cron 'ddblock run'
     [[ $output != *reported* ]]
+    publishes 0
+}
+
+@test "the crontab also works with the tool in /usr/bin, as on Amazon Linux" {
+    use_dynamodb
+    sessions "$PAGE" | does_what_it_shows
+    mkdir -p usr/bin
+    mv bin/ddblock usr/bin
+    run -0 as_cron 'ddblock run'
+    [ "$output" = reported ]
     publishes 0
 }
 
