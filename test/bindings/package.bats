@@ -20,30 +20,42 @@ install_from() {
     ! ldd node_modules/ddblock/bindings/node/build/ddblock.node | grep libddblock
 }
 
-# block BEGINNING [TEXT]: the block of the README, or of another text, that begins so.
+# block BEGINNING TEXT: the block of that text that begins so.
 block() {
-    sed -n '/^```js$/,/^```$/p' "$ROOT/${2:-bindings/node/README.md}" |
+    sed -n '/^```js$/,/^```$/p' "$ROOT/$2" |
         awk -v begin="$1" '/^```js$/ { getline; on = index($0, begin) == 1 } /^```$/ { on = 0 } on'
+}
+
+# quick_start TEXT BEGINNING: saves that block under the name that the text gives it, beside only those packages of AWS
+# that the text installs. They are the tests' pinned copies.
+quick_start() {
+    local package
+    rm -rf node_modules/@aws-sdk first.mjs
+    mkdir node_modules/@aws-sdk
+    while read -r package; do
+        ln -s "$ROOT/bindings/node/test/node_modules/$package" "node_modules/$package"
+    done < <(grep -oP 'npm install \K@aws-sdk/[\w-]+' "$ROOT/$1")
+    block "$2" "$1" >"$(grep -oP 'Save (this|it) as .\K[\w.]+' "$ROOT/$1")"
 }
 
 # examples_run: each prints what it should, and leaves the lock released.
 examples_run() {
-    block 'import { FailOpen }' >report.mjs
-    ln -s "$ROOT/bindings/node/test/node_modules/@aws-sdk" node_modules/
-    { sed '/^await/,$d' report.mjs && grep -o 'await client.createTable([^)]*)' "$ROOT/bindings/node/README.md"; } >table.mjs
-    node table.mjs
-    [ "$(node report.mjs)" = 'token 1' ]
+    quick_start bindings/node/README.md 'import { FailOpen }'
+    sed -i "/withLock/i $(grep -o 'await client.createTable([^)]*)' "$ROOT/bindings/node/README.md")" first.mjs
+    [ "$(node first.mjs)" = 'token 1' ]
     sed -n '/^```javascript$/,/^```$/{/^```/!p}' "$ROOT/docs/migrating-from-node.md" |
         sed 's/require("dynamodb-lock-client")/require("ddblock")/; s/"mylocks"/"id"/' >moved.js
     echo 'require("aws-sdk").config.update({ dynamodb: { endpoint: process.env.AWS_ENDPOINT_URL_DYNAMODB } });' >here.js
     [ "$(NODE_PATH=$ROOT/test/npm/node_modules node -r ./here.js moved.js)" = 'writing with token 2' ]
-    block 'import ddblock' README.md >first.mjs
+    quick_start README.md 'import ddblock'
     [ "$(node first.mjs)" = 'token 1' ]
 }
 
 @test "from a clone, as install.md says" {
     grep -qxF '$ npm pack ../ddblock' "$ROOT/docs/install.md"
+    grep -qxF '$ npm pack ../ddblock' "$ROOT/bindings/node/README.md"
     npm pack --silent "$ROOT"
+    compgen -G "$(sed -n 's/^\$ npm install \.\///p' "$ROOT/bindings/node/README.md")"
     install_from "$(sed -n 's/^\$ npm install \(\.\/ddblock-.*\)/\1/p' "$ROOT/docs/install.md")"
     examples_run
 }

@@ -4,16 +4,17 @@
 load python
 
 # "pip install git+URL" takes the same two steps.
-@test "from a clone, as install.md says" {
+@test "from a clone, as install.md and the package's README say" {
     python_setup
     git -C "$PROJECT" rev-parse HEAD || skip 'no checkout of git'
-    python3 -m venv venv
     git clone --quiet "$PROJECT" clone
     grep -qxF '$ pip install .' "$PROJECT/docs/install.md"
-    (cd clone && ../venv/bin/pip install .)
-    rm -rf clone
-    examples_run venv/bin
-    venv/bin/pip show --files ddblock >files
+    grep -q '^# apt-get install .*python3-venv' "$PROJECT/bindings/python/README.md"
+    (cd clone && bash -ec "$(sed -n 's/^\$ //p' bindings/python/README.md)")
+    [ -z "$(git -C clone status --porcelain)" ]
+    rm -rf clone/* # leaves .venv
+    examples_run clone/.venv/bin
+    clone/.venv/bin/pip show --files ddblock >files
     grep -q 'ddblock/py.typed' files
     grep -qx 'Requires: *' files
     run ! grep -E '^  .*(test/|/man/|\.[ha]$)' files

@@ -199,6 +199,12 @@ C
     cc -std=c17 -Wall -Werror -fsyntax-only $flags ./*.c "$ROOT"/examples/{,loops/}*.c
 }
 
+@test "cpp.md: the first program runs, compiled as the page says" {
+    block docs/cpp.md 'int main' cpp >program.cpp
+    bash -c "$(grep -o 'c++ .* -o program' "$ROOT/docs/cpp.md")"
+    [ "$(./program)" = 'leading with token 1' ]
+}
+
 @test "the numeric version macros agree with the version" {
     cat >version.c <<'C'
 #include <ddblock/ddblock.h>

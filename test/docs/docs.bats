@@ -186,7 +186,7 @@ system_directories() {
 in_texts() {
     cd "$ROOT"
     # shellcheck disable=SC2046 # no name has a space
-    awk "$@" $(find . \( -name node_modules -o -name .git -o -path ./build \) -prune -o -name '*.md' -printf '%P\n') \
+    awk "$@" $(find . \( -name node_modules -o -name .git -o -name .venv -o -path ./build \) -prune -o -name '*.md' -printf '%P\n') \
         >"$BATS_TEST_TMPDIR/found"
     diff /dev/null "$BATS_TEST_TMPDIR/found"
 }
