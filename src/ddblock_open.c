@@ -64,13 +64,14 @@ ddblock_status ddblock_store_open_file(const ddblock_file_options *options,
         status = open_engine(backend, own.log, own.log_user, ret_store, error);
     }
     if (status == DDBLOCK_OK && orphaned) {
-        engine_log(engine_of(*ret_store), DDBLOCK_LOG_WARNING, LOG_TOPIC_HAZARD,
-                   "the lock file was removed or moved without its log (-wal); that is now "
-                   "discarded, and tokens start at 1: raise them, also in the moved file");
+        engine_log(
+            engine_of(*ret_store), DDBLOCK_LOG_WARNING, LOG_TOPIC_HAZARD,
+            "the lock file was removed or moved without its log (-wal); the log was discarded, and "
+            "fencing tokens start at 1: raise them, here and in the moved file");
     }
     if (status == DDBLOCK_OK && (unreliable = file_path_unreliable(own.path)) != NULL) {
         engine_log(engine_of(*ret_store), DDBLOCK_LOG_WARNING, LOG_TOPIC_HAZARD,
-                   "the lock file is on %s, where others may get the same locks: %s",
+                   "the lock file is on %s, where two processes may hold a lock at once: %s",
                    unreliable->name, unreliable->advice);
     }
     return status;

@@ -236,7 +236,7 @@ static ddblock_status show_and_break(ddblock_store *store, const struct location
     }
     status = break_shown(store, &id, &info, error);
     if (status == DDBLOCK_OK) {
-        say("%s is broken: it was held by %s", location->shown,
+        say("broke the lock %s, held by %s", location->shown,
             holder_text(holder, sizeof(holder), &info));
     }
     return status;

@@ -136,7 +136,7 @@ static int release(struct hold_file *file)
         return EXIT_DONE;
     }
     if (background_lives(file) && !background_end(file)) {
-        say_event(MESSAGE_IN_DOUBT, "%s: the process that holds it, %d, does not end",
+        say_event(MESSAGE_IN_DOUBT, "%s: timed out waiting for its holder, process %d, to exit",
                   file->location.shown, (int)file->holder.pid);
         return EXIT_STORE;
     }

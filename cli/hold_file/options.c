@@ -89,7 +89,8 @@ int hold_file_options_read(struct hold_file *file, const struct option *table, i
         return EXIT_CONFIGURATION;
     }
     if (absent && waiter == WAIT_FILE_UNANSWERED) {
-        say_event(MESSAGE_IN_DOUBT, "%s: an \"acquire\" is still waiting, and does not end", shown);
+        say_event(MESSAGE_IN_DOUBT,
+                  "%s: an \"acquire\" is still waiting, and could not be cancelled", shown);
         return EXIT_STORE;
     }
     if (absent) {

@@ -126,8 +126,8 @@ static void tell_relative_file(const struct location *location)
         (from_config || options_source("file") == OPTIONS_FROM_ENVIRONMENT)) {
         told = true;
         say_event(MESSAGE_WARNING,
-                  "%s names the lock file \"%s\" without its directory: that is a different file, "
-                  "with different locks, in each directory",
+                  "%s names the lock file \"%s\" by a relative path, so each working directory has "
+                  "separate locks; use an absolute path",
                   from_config ? "the configuration" : "DDBLOCK_FILE",
                   escape_string(shown, sizeof(shown), location->file));
     }

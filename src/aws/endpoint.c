@@ -171,7 +171,7 @@ ddblock_status endpoint_find(const struct endpoint_settings *settings, const cha
     if (endpoint.value == NULL) {
         if (settings->account_mode == ENDPOINT_ACCOUNT_REQUIRED && !by_account) {
             return status_set(error, DDBLOCK_INVALID,
-                              "AWS_ACCOUNT_ID_ENDPOINT_MODE is required, but %s",
+                              "AWS_ACCOUNT_ID_ENDPOINT_MODE is set to \"required\", but %s",
                               has_accounts ? "the account of the keys is not known: set "
                                              "AWS_ACCOUNT_ID, or the mode to preferred"
                                            : "accounts have no endpoints in this region: set it "

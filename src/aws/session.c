@@ -105,10 +105,9 @@ static void warn_of_end(const struct aws_session *session)
 
     if (credentials->expires_unix_ms >= 0 && left_ms < SOON_MS) {
         aws_settings_log(session->settings, DDBLOCK_LOG_WARNING,
-                         left_ms > 0
-                             ? "the keys from %s expire in %lld s, and nothing renews them: "
-                               "a lock that is held then is lost"
-                             : "the keys from %s expired %lld s ago",
+                         left_ms > 0 ? "the keys from %s expire in %lld s, and nothing renews "
+                                       "them: any lock still held at that time will be lost"
+                                     : "the keys from %s expired %lld s ago",
                          credentials->source, llabs((long long)left_ms) / 1000);
     }
 }

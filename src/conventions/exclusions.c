@@ -62,8 +62,8 @@ static const struct exclusion EXCLUSIONS[] = {
      .library = "fair cannot be used: limit is above 1, and each slot would have a queue of its "
                 "own"},
     {USES_SCHEDULE, .excludes = USES_ONCE | USES_EVERY,
-     .tool = "--schedule does not go with --once-per, --slot and --every: it says itself which "
-             "run is meant, and when the job is overdue"},
+     .tool = "--schedule does not go with --once-per, --slot and --every: the schedule already "
+             "determines which run is due, and when the job is overdue"},
     {USES_SCHEDULE, .excludes = USES_FAIL_CLOSED,
      .tool = "--fail-closed locks are deleted when they are released, and cannot remember what is "
              "done: no --schedule"},

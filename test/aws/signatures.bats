@@ -140,7 +140,7 @@ EOF
     ((SECONDS - began >= 1))
     tell_front throttle 9 1
     run -69 env AWS_MAX_ATTEMPTS=1 "$DDBLOCK" run -vn "${PLACE[@]}" "$LOCK" -- true
-    [[ $output == *"asks for fewer requests"* ]]
+    [[ $output == *"throttled the request"* ]]
 }
 
 @test "a clock that is an hour off" {

@@ -155,7 +155,7 @@ time_of() {
 @test "throttling" {
     start_job "${PATIENT[@]}"
     tell_front throttle 2 10
-    wait_until says library "DynamoDB asks for fewer requests"
+    wait_until says library "DynamoDB throttled the request"
     ends_with 0
     shows ddblock_request_failures_total throttled
 }
@@ -168,7 +168,7 @@ time_of() {
     wait_until grep -s "held by" waits
     tell_front throttle 1000 10
     expect_end 75 "$waiter"
-    grep "the lock is held by .*the last request failed: DynamoDB asks for fewer requests" waits
+    grep "the lock is held by .*the last request failed: DynamoDB throttled the request" waits
 }
 
 @test "a key is rotated while a job runs" {

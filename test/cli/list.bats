@@ -113,7 +113,7 @@ json() {
     run -64 ddblock break --yes --if-owner "" "$LOCK"
     run -75 ddblock run -n "$LOCK" -- true
     run -0 ddblock break --yes --if-token 1 --if-owner alice "$LOCK"
-    [[ $output == *'"build" is broken: it was held by alice (token 1)' ]]
+    [[ $output == *'broke the lock "build", held by alice (token 1)' ]]
     expect_end 76 "$holder_pid"
 }
 

@@ -275,13 +275,13 @@ END
     cd "$BATS_TEST_TMPDIR"
     echo "file = locks" >"$XDG_CONFIG_HOME/ddblock/config"
     run -0 "$DDBLOCK" run "$LOCK" -- true
-    [[ $output == *'lock file "locks" without its directory: that is a different file, with different locks, in each directory' ]]
+    [[ $output == *'lock file "locks" by a relative path, so each working directory has separate locks; use an absolute path' ]]
     run -0 env DDBLOCK_CONFIG="$XDG_CONFIG_HOME/ddblock/config" "$DDBLOCK" run "$LOCK" -- true
     [ -z "$output" ]
     run -0 "$DDBLOCK" run --file locks "$LOCK" -- true
     [ -z "$output" ]
     run -0 env DDBLOCK_CONFIG=/dev/null DDBLOCK_FILE=locks "$DDBLOCK" run "$LOCK" -- true
-    [[ $output == 'ddblock: DDBLOCK_FILE names the lock file "locks" without its directory: '* ]]
+    [[ $output == 'ddblock: DDBLOCK_FILE names the lock file "locks" by a relative path, '* ]]
 }
 
 @test "names that look alike can be distinguished" {

@@ -85,7 +85,7 @@ on_terminal() {
     [ "$status" -eq 75 ]
     on_terminal y "$DDBLOCK" break "${PLACE[@]}" "$LOCK"
     [ "$status" -eq 0 ]
-    [[ $output == *'"build" is broken'* ]]
+    [[ $output == *'broke the lock "build"'* ]]
     expect_end 76 "$holder_pid"
 }
 
@@ -105,7 +105,7 @@ once_asked() {
     start_holder --lease 3s
     once_asked "sleep 2" y "$DDBLOCK" break "${PLACE[@]}" "$LOCK"
     [ "$status" -eq 0 ]
-    [[ $output == *"heartbeat     seen now: the holder is alive"*"Break it?"*'"build" is broken'* ]]
+    [[ $output == *"heartbeat     seen now: the holder is alive"*"Break it?"*'broke the lock "build"'* ]]
     expect_end 76 "$holder_pid"
 }
 
@@ -122,7 +122,7 @@ once_asked() {
     once_asked true n "$DDBLOCK" break "${PLACE[@]}" "$LOCK"
     [[ $output == *"heartbeat     none was seen for 5 s"* ]]
     run -0 "$DDBLOCK" break --yes "${PLACE[@]}" "$LOCK"
-    [[ $output == *"heartbeat     not watched"*"is broken"* ]]
+    [[ $output == *"heartbeat     not watched"*"broke the lock"* ]]
 }
 
 @test "break: leaves a holder alone who arrived during the question" {

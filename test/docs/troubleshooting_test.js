@@ -146,7 +146,7 @@ const TROUBLES = {
     {
         const holder = await table.hold("--lease 1m --heartbeat 2s");
 
-        await table.saysSoon("break --yes job", /is broken/); /* a heartbeat in between refuses it */
+        await table.saysSoon("break --yes job", /broke the lock/); /* a heartbeat in between refuses it */
         return (await holder.ended).output;
     },
     async "is held by"(table)

@@ -107,9 +107,9 @@ const paused = name => ({
         number(items[name].lockAcquiredTimeUnixMs) >= delayedUntil - SLACK_MS,
     isClaimed: says(new RegExp(`^"${name}" is paused for`, "m"))
 });
-const freed = (name, word) => ({
+const freed = (name, claim) => ({
     isDone: ({ items }) => isFree(items[name]),
-    isClaimed: says(new RegExp(`"${name}" is (${word})`))
+    isClaimed: says(claim)
 });
 const raised = count => ({
     isDone: ({ items }) => Object.values(items).filter(item => number(item.fencingToken) >= 100).length >= count,
@@ -134,7 +134,7 @@ const SCENARIOS = [
     {
         line: "resume --limit 2 a",
         before: ["pause --create --for 1h --limit 2 a"],
-        parts: [freed("a", "resumed|not paused"), freed("a/2", "resumed|not paused")]
+        parts: ["a", "a/2"].map(name => freed(name, new RegExp(`"${name}" is (resumed|not paused)`)))
     },
     { line: "raise --above 100 a b", before: ["run a -- true"], parts: [raised(1), raised(2)] },
     { line: "raise --above 100", before: USED, rows: [OPEN, LISTS], parts: [raised(1), raised(2)] },
@@ -147,13 +147,13 @@ const SCENARIOS = [
     {
         line: "break --yes a",
         before: ["acquire --heartbeat 0 --lease 1h a"],
-        parts: [freed("a", "broken|free")]
+        parts: [freed("a", /broke the lock "a"|"a" is free/)]
     },
     {
         line: "break --yes a",
         before: ["acquire --fail-closed a"],
         rows: [CLOSED],
-        parts: [freed("a", "broken|free")]
+        parts: [freed("a", /broke the lock "a"|"a" is free/)]
     }
 ];
 
@@ -246,7 +246,7 @@ async function torture(scenario, items, fault)
         /* doctor does not need the permission to scan. */
         if (scenario.parts.length === 0 && !fault.passes && run.status !== null && !(fault.denies && run.faulted === "Scan"))
         {
-            assert.match(run.output, /fewer requests|HTTP 500|denies|127\.0\.0\.1:\d+[^,\d]/, `${where} is not reported`);
+            assert.match(run.output, /throttled the request|HTTP 500|denies|127\.0\.0\.1:\d+[^,\d]/, `${where} is not reported`);
         }
         if (scenario.parts.length === 0 && fault.env && run.faulted === "DescribeTimeToLive")
         {

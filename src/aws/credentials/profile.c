@@ -257,7 +257,7 @@ static enum credentials_answer get_other(const struct profile_link *step,
     }
     (void)status_set(error, DDBLOCK_NO_CREDENTIALS, "%s has none%s", step->source,
                      say(step, "export AWS_ACCESS_KEY_ID") != NULL
-                         ? ", but lines for a shell: remove the word export from them"
+                         ? ", only shell commands: remove the word export from them"
                          : "");
     return CREDENTIALS_ABSENT;
 }

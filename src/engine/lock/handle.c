@@ -281,7 +281,8 @@ static ddblock_status let_go_and_wait(struct ddblock_lock *lock, int64_t timeout
             lock->tasks[i].task.abandoned = true;
         }
     }
-    return status_set(error, DDBLOCK_PENDING, "the release has no outcome yet");
+    return status_set(error, DDBLOCK_PENDING,
+                      "timed out waiting for the release or cancellation to be confirmed");
 }
 
 ddblock_status ddblock_release_within(ddblock_lock *lock, int64_t timeout_ms, ddblock_error *error)

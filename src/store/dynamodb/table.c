@@ -98,9 +98,10 @@ static ddblock_status await_usable(struct setup *setup)
 
 static ddblock_status refuse_existing(const struct setup *setup, ddblock_error *error)
 {
-    return status_set(error, DDBLOCK_INVALID,
-                      "table \"%s\" exists already, and was left alone; %s accepts it",
-                      setup->table->name, option_name("if_not_exists"));
+    return status_set(
+        error, DDBLOCK_INVALID,
+        "table \"%s\" exists already, and was left alone; use %s to accept an existing table",
+        setup->table->name, option_name("if_not_exists"));
 }
 
 /* Sends CreateTable, and sets *ret_active if the new table can be used at once. was_missing says

@@ -200,8 +200,8 @@ static ddblock_status refuse_content(const char *path, enum file_content content
     if (content == FILE_WITHOUT_LOG) {
         return status_set(
             error, DDBLOCK_INVALID,
-            "\"%s\" was moved or copied without its log (-wal); bring that too if the "
-            "old path was not used since, or create an empty one and raise the tokens",
+            "\"%s\" was moved or copied without its log (-wal); copy the log too if the old path "
+            "has not been used since, or create an empty log and raise the tokens",
             shown);
     }
     if (content == FILE_NEWER) {

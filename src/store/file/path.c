@@ -94,14 +94,14 @@ static ddblock_status check_names(const char *path, const char *shown, ddblock_e
     }
     if (about.stx_nlink > 1) {
         return status_set(error, DDBLOCK_INVALID,
-                          "\"%s\" has a second name, a hard link; users of the other name would "
-                          "get the same locks: remove one of the two, or use another file",
+                          "\"%s\" has a second name, a hard link; two processes could hold a lock "
+                          "at once: remove one of the two, or use another file",
                           shown);
     }
     if ((about.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0) {
         return status_set(error, DDBLOCK_INVALID,
-                          "\"%s\" is mounted by itself; users of it elsewhere would get the same "
-                          "locks: mount its directory instead",
+                          "\"%s\" is mounted as a single file; two processes could hold a lock at "
+                          "once: mount its directory instead",
                           shown);
     }
     return DDBLOCK_OK;

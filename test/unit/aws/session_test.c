@@ -60,7 +60,7 @@ TEST(keys_that_are_about_to_expire_are_told_at_the_start)
     wall_ahead_s = 1000000000 - clock_wall_ms() / 1000 - 60;
     session = opened(&options,
                      FAKE_ENVIRONMENT(KEYS, "AWS_CREDENTIAL_EXPIRATION", "2001-09-09T01:46:40Z"));
-    assert_non_null(strstr(warning, "and nothing renews them: a lock that is held then is lost"));
+    assert_non_null(strstr(warning, "and nothing renews them: any lock still held at that time"));
     aws_session_destroy(session, false);
     warning[0] = '\0';
     session = opened(&options,

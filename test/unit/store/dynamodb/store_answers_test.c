@@ -121,11 +121,11 @@ TEST(refusals)
         {REQUEST_RENEW, 400, FAULT(REFUSAL, "no"), OUTCOME_REFUSED, 0, RECORD_UNKNOWN, 0, NULL},
         /* Not to be taken for a refusal. */
         {REQUEST_RENEW, 400, "{\"__type\":\"" REFUSAL "\",\"Item\":[]}", OUTCOME_IN_DOUBT,
-         DDBLOCK_UNAVAILABLE, 0, 0, "not one of DynamoDB's"},
+         DDBLOCK_UNAVAILABLE, 0, 0, "not a valid DynamoDB response"},
         {REQUEST_RENEW, 500, FAULT(REFUSAL, "no"), OUTCOME_IN_DOUBT, DDBLOCK_UNAVAILABLE, 0, 0,
          "HTTP 500"},
         {REQUEST_READ, 400, FAULT(REFUSAL, "no"), OUTCOME_FAILED, DDBLOCK_UNAVAILABLE, 0, 0,
-         "not one of DynamoDB's"},
+         "not a valid DynamoDB response"},
     };
 
     ASSERT_ROWS(rows);
@@ -172,7 +172,7 @@ TEST(faults)
 {
     static const struct row rows[] = {
         {REQUEST_RENEW, 400, FAULT("ProvisionedThroughputExceededException", ""), OUTCOME_FAILED,
-         DDBLOCK_THROTTLED, 0, 0, "fewer requests"},
+         DDBLOCK_THROTTLED, 0, 0, "throttled the request"},
         {REQUEST_RENEW, 400, FAULT("ThrottlingException", ""), OUTCOME_FAILED, DDBLOCK_THROTTLED, 0,
          0, "ThrottlingException"},
         {REQUEST_RENEW, 400, FAULT("RequestLimitExceeded", ""), OUTCOME_FAILED, DDBLOCK_THROTTLED,
