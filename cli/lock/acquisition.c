@@ -9,6 +9,7 @@
 #include "lock/release.h"
 #include "lock/scheduled.h"
 #include "lock/sightings.h"
+#include "lock/skipped.h"
 #include "lock/waiting.h"
 #include "output/exit.h"
 #include "output/message.h"
@@ -172,6 +173,11 @@ static bool wait_for_lock(struct wait *wait, struct acquisition *acquisition, in
     if (cancelled) {
         *ret_status =
             outcome_cancelled(wait->session, acquisition->location, signal, waiting_ms(waiting));
+        return false;
+    }
+    if (status == DDBLOCK_DONE) {
+        skipped_conclude(acquisition, &error);
+        *ret_status = EXIT_DONE;
         return false;
     }
     if (status != DDBLOCK_OK) {

@@ -7,7 +7,6 @@
 #include "inspect/holder.h"
 #include "inspect/paused.h"
 #include "lock/scheduled.h"
-#include "lock/skipped.h"
 #include "lock/waiting.h"
 #include "output/exit.h"
 #include "output/message.h"
@@ -93,10 +92,6 @@ int outcome_not_acquired(struct acquisition *acquisition, ddblock_status status,
 {
     if (status == DDBLOCK_NOT_ACQUIRED) {
         return report_holder(acquisition, error);
-    }
-    if (status == DDBLOCK_DONE) {
-        skipped_report(acquisition, error);
-        return EXIT_DONE;
     }
     return fail_for(acquisition->location->shown, error);
 }

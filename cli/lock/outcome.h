@@ -6,7 +6,7 @@
 
 void outcome_acquired(const struct acquisition *acquisition, int64_t waited_ms);
 
-/* Reports a wait that ended with the given status and error. Returns the exit status. */
+/* Reports a wait that has failed; see skipped.h for DDBLOCK_DONE. Returns the exit status. */
 int outcome_not_acquired(struct acquisition *acquisition, ddblock_status status,
                          const ddblock_error *error);
 

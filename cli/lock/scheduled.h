@@ -1,8 +1,9 @@
-/* scheduled.h - decides whether a start with --schedule runs the job, and explains a skip. */
+/* scheduled.h - checks a start with --schedule against the lock's item, and explains a skip. */
 #ifndef LOCK_SCHEDULED_H
 #define LOCK_SCHEDULED_H
 
 #include "lock/acquisition.h"
+#include "lock/skip_reason.h"
 
 enum scheduled_verdict {
     SCHEDULED_ACQUIRE,
@@ -19,10 +20,9 @@ enum scheduled_verdict scheduled_check(const struct acquisition *acquisition);
  * different schedule. Returns false if the job must not run. */
 bool scheduled_may_run(const struct acquisition *acquisition, enum scheduled_verdict verdict);
 
-/* Reports a start that is skipped because the lock's item, given in "last", shows its run as done.
- * "done" is the library's message, which is used if the start is plainly a duplicate. */
-void scheduled_report_skip(const struct acquisition *acquisition, const ddblock_info *last,
-                           const ddblock_job *job, const char *done);
+/* Reports a start that is skipped for any reason other than SKIP_DUPLICATE. */
+void scheduled_report_skip(const struct acquisition *acquisition, const struct skip_facts *facts,
+                           enum skip_reason skip);
 
 /* Reports a start that has given up waiting, unless it is plainly a duplicate of the holder's run.
  * Returns true if it reported anything. */
