@@ -143,11 +143,39 @@ TEST(a_fault_is_tried_again_three_times_in_all)
     case_begin(&c);
     case_reply(&c, 429, MARK);
     case_reply(&c, 503, MARK);
-    case_reply(&c, 500, MARK);
+    case_reply(&c, 500, "busy");
     begin(&c);
-    case_expect_failed(&c, DDBLOCK_UNAVAILABLE, "returns HTTP status 500");
+    case_expect_failed(&c, DDBLOCK_UNAVAILABLE, "returns HTTP status 500: busy");
     case_expect_requests(&c, 3);
     case_end(&c);
+}
+
+TEST(a_refusal_keeps_its_text_but_not_the_token)
+{
+    static const struct {
+        const char *token;
+        const char *body;
+        const char *message;
+    } refusals[] = {
+        {MARK, "no\x1B[1m trust\n", "status 400: no\\x1B[1m trust"},
+        {MARK, "token=" MARK " has expired", "status 400: ************ has expired"},
+        {"Basic " MARK " ", MARK " is unknown", "status 400: ****** is unknown"},
+        {MARK DIGITS_128, "bad token " MARK "012345...", "status 400: bad token ***"},
+        {MARK, DIGITS_128 DIGITS_128 DIGITS_128 " with an explicit deny in a session policy",
+         "status 400 because of a session policy: 0123"},
+    };
+
+    for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++) {
+        struct credentials_case c;
+
+        case_begin(&c);
+        case_reply(&c, 400, refusals[i].body);
+        begin(&c);
+        case_set(&c, "AWS_CONTAINER_AUTHORIZATION_TOKEN", refusals[i].token);
+        case_expect_failed(&c, DDBLOCK_NO_CREDENTIALS, refusals[i].message);
+        assert_null(strstr(c.error.message, "\\x0A"));
+        case_end(&c);
+    }
 }
 
 TEST(a_hostile_reply)
@@ -157,7 +185,7 @@ TEST(a_hostile_reply)
         const char *body;
         const char *message;
     } wrong[] = {
-        {403, MARK, "returns HTTP status 403"},
+        {403, GOOD, "returns HTTP status 403"},
         {302, MARK, "returns HTTP status 302"},
         {200, "", "the output of " SOURCE " is not credentials in JSON"},
         {200, "[" MARK, "the output of " SOURCE " is not credentials in JSON"},

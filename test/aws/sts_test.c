@@ -152,6 +152,8 @@ TEST(sts_refuses)
          "so on\\x1B[1m"},
         {400, "<Error><Code>X</Code><Message>you sent " TOKEN "</Message></Error>",
          DDBLOCK_NO_CREDENTIALS, "STS refuses the role: X"},
+        {403, "<Error><Code>X</Code><Message>because no session policy allows</Message></Error>",
+         DDBLOCK_NO_CREDENTIALS, "STS refuses the role because of a session policy: X"},
         {403, MARK, DDBLOCK_NO_CREDENTIALS, "STS refuses the role: HTTP status 403"},
         {200, "", DDBLOCK_NO_CREDENTIALS, "the answer from STS has no credentials"},
         {200, "<a><Credentials><AccessKeyId>" MARK "</a>", DDBLOCK_NO_CREDENTIALS,

@@ -1,6 +1,7 @@
 /* container.c - credentials of a container: ECS, EKS Pod Identity.
  *
  * https://docs.aws.amazon.com/sdkref/latest/guide/feature-container-credentials.html */
+#include <ctype.h>
 #include <errno.h>
 #include <string.h>
 
@@ -8,6 +9,7 @@
 #include "aws/credentials/container_endpoint.h"
 #include "aws/credentials/json.h"
 #include "aws/credentials/service.h"
+#include "aws/denial.h"
 #include "aws/small_file.h"
 #include "base/status.h"
 #include "base/text.h"
@@ -19,6 +21,7 @@ enum {
     AUTHORIZATION_SIZE_MAX = 16 * 1024, /* EKS's tokens are JSON web tokens of 1 or 2 KiB */
     CONNECT_TIMEOUT_MS = 1000,          /* the service runs on this machine */
     TIMEOUT_MS = 5000,                  /* the service may have to ask AWS */
+    REFUSAL_SIZE_MAX = 360,             /* what fits into an error beside our own words */
 };
 
 static enum credentials_answer find_endpoint(const struct environment *environment,
@@ -83,6 +86,58 @@ static ddblock_status read_authorization(const struct environment *environment, 
     return DDBLOCK_OK;
 }
 
+/* True if the text repeats a word of the header's value, such as "Basic TOKEN", or much of one. */
+static bool has_token(struct bytes text, const char *header)
+{
+    for (const char *space = strchr(header, ' '); space != NULL; space = strchr(space + 1, ' ')) {
+        struct bytes word = bytes_from(space + 1, strcspn(space + 1, " "));
+
+        if (word.size > 0 && (memmem(text.data, text.size, word.data, word.size) != NULL ||
+                              text_repeats(text, word))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Overwrites the words that contain the token with asterisks. */
+static void hide_token(char *text, const char *header)
+{
+    while (*text != '\0') {
+        size_t size = strcspn(text, " ");
+
+        if (has_token(bytes_from(text, size), header)) {
+            memset(text, '*', size);
+        }
+        text += size + strspn(text + size, " ");
+    }
+}
+
+/* Explains a refusal. The service's own text is left out if it may hold credentials. */
+static ddblock_status refused(const char *origin, int http_status, const struct buffer *reply,
+                              const struct buffer *authorization, ddblock_error *error)
+{
+    const char *body = buffer_string(reply);
+    const char *blamed = denial_policy(body);
+    char text[2 * REFUSAL_SIZE_MAX] = ""; /* more than is shown, to find a token at the cut */
+    char escaped[REFUSAL_SIZE_MAX];
+    size_t size;
+
+    if (http_status >= 400 && strstr(body, "SecretAccessKey") == NULL) {
+        text_copy(text, sizeof(text), buffer_bytes(reply));
+        hide_token(text, buffer_string(authorization));
+    }
+    size = strlen(text);
+    while (size > 0 && isspace((unsigned char)text[size - 1])) {
+        size--;
+    }
+    return status_set(error, aws_service_refusal(http_status, reply),
+                      SOURCE " at %s returns HTTP status %d%s%s%s%s", origin, http_status,
+                      blamed != NULL ? " because of " : "", blamed != NULL ? blamed : "",
+                      size > 0 ? ": " : "",
+                      text_escape(escaped, sizeof(escaped), bytes_from(text, size)));
+}
+
 static ddblock_status fetch(const struct aws_settings *settings,
                             const struct container_endpoint *endpoint,
                             const struct buffer *authorization,
@@ -110,9 +165,7 @@ static ddblock_status fetch(const struct aws_settings *settings,
         HTTP_REPLIED) {
         status = status_set(error, reason.status, SOURCE ": %s", reason.message);
     } else if (fetched.status != 200) {
-        status = status_set(error, aws_service_refusal(fetched.status, &reply),
-                            SOURCE " at %s returns HTTP status %d", endpoint->url.origin,
-                            fetched.status);
+        status = refused(endpoint->url.origin, fetched.status, &reply, authorization, error);
     } else {
         status = credentials_json_read(buffer_bytes(&reply), CREDENTIALS_JSON_METADATA, SOURCE,
                                        ret_credentials, error);

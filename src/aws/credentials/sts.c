@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "aws/credentials/service.h"
+#include "aws/denial.h"
 #include "aws/region.h"
 #include "aws/request_headers.h"
 #include "aws/small_file.h"
@@ -175,6 +176,7 @@ static ddblock_status refused(struct sts_call *call, ddblock_error *error)
     struct buffer code;
     struct buffer message;
     char escaped[2][MESSAGE_SIZE_MAX];
+    const char *blamed;
     ddblock_status status;
 
     buffer_init(&code, MESSAGE_SIZE_MAX);
@@ -187,8 +189,10 @@ static ddblock_status refused(struct sts_call *call, ddblock_error *error)
         text_repeats(buffer_bytes(&message), call->secret)) {
         buffer_clear(&message);
     }
+    blamed = denial_policy(buffer_string(&message));
     status = status_set(error, aws_service_refusal(call->fetched.status, &call->reply),
-                        "%s: STS refuses the role: %s%s%s", call->role->source,
+                        "%s: STS refuses the role%s%s: %s%s%s", call->role->source,
+                        blamed != NULL ? " because of " : "", blamed != NULL ? blamed : "",
                         text_escape(escaped[0], MESSAGE_SIZE_MAX, buffer_bytes(&code)),
                         message.size > 0 ? ": " : "",
                         text_escape(escaped[1], MESSAGE_SIZE_MAX, buffer_bytes(&message)));

@@ -90,6 +90,37 @@ TEST(a_denial_is_read_to_its_end)
                                           "\"Resource\":\"arn:k\"}"));
 }
 
+TEST(a_denial_names_the_policy_however_long_the_role_is)
+{
+    static const char *const reasons[][2] = {
+        {"because no VPC endpoint policy allows", "a VPC endpoint policy"},
+        {"because no permissions boundary allows", "a permissions boundary"},
+        {"because no session policy allows", "a session policy"},
+        {"because no resource-based policy allows", "a resource-based policy"},
+        {"with an explicit deny in a service control policy", "a service control policy"},
+        {"with an explicit deny in a resource control policy", "a resource control policy"},
+        {"with an explicit deny in an identity-based policy", "an identity-based policy"},
+        {"to perform: kms:Decrypt because no session policy allows", "by a session policy"},
+    };
+    struct dynamodb_scene scenes[] = {usual, usual, usual};
+    struct dynamodb_reply reply = {.code = "AccessDeniedException"};
+    ddblock_error error = {0};
+
+    scenes[1].names_waiters = true;
+    scenes[2].test_key = "ddblock-doctor";
+    for (size_t i = 0; i < sizeof(reasons) / sizeof(reasons[0]); i++) {
+        (void)snprintf(reply.message, sizeof(reply.message), "User: %0300d %s", 0, reasons[i][0]);
+        for (size_t j = 0; j < sizeof(scenes) / sizeof(scenes[0]); j++) {
+            assert_int_equal(dynamodb_fault_explain(&reply, &scenes[j], &error), DDBLOCK_DENIED);
+            assert_non_null(strstr(error.message, reasons[i][1]));
+            assert_null(strstr(error.message, "this would allow it"));
+        }
+    }
+    (void)snprintf(reply.message, sizeof(reply.message), "because no identity-based policy allows");
+    assert_int_equal(dynamodb_fault_explain(&reply, &usual, &error), DDBLOCK_DENIED);
+    assert_non_null(strstr(error.message, "this would allow it"));
+}
+
 TEST(a_denial_by_kms_names_its_permission_even_if_kms_does_not)
 {
     const struct dynamodb_reply reply = {.code = "AccessDeniedException",
