@@ -23,7 +23,7 @@ ddblock_status inspect_command_take_locks(struct listing *ret_locks, struct loca
     ddblock_status status = DDBLOCK_OK;
 
     if (options->next == options->argc) {
-        return location->sort_value != NULL
+        return options_source("sort") == OPTIONS_FROM_LINE
                    ? usage_error(error, "--sort is only for LOCKs that are named")
                    : location_choose_kind(location, error);
     }

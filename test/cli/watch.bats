@@ -305,3 +305,17 @@ watch_lines() {
     start_holder
     run -74 bash -c '"$@" >/dev/full' bash "$DDBLOCK" watch "${PLACE[@]}"
 }
+
+@test "a configured sort value does not stop watch, jobs and raise without names" {
+    export DDBLOCK_CONFIG=$BATS_TEST_TMPDIR/config
+    printf 'sort-key = SK\nsort = LOCK\n' >"$DDBLOCK_CONFIG"
+    ddblock run --every 1d report -- true
+    run -0 ddblock jobs
+    [[ $output == *"report / LOCK"* ]]
+    DDBLOCK_SORT=other run -0 ddblock raise --above 9
+    [ "$output" = "1 lock continues above 9" ]
+    start_holder
+    "$DDBLOCK" watch "${PLACE[@]}" >"$BATS_TEST_TMPDIR/lines" 3>&- &
+    watcher=$!
+    wait_until grep -q "build / LOCK" "$BATS_TEST_TMPDIR/lines"
+}
