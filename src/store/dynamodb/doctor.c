@@ -283,9 +283,8 @@ static void examine_ttl(const struct doctor *doctor)
             attribute);
     } else {
         NOTE(doctor, "ttl",
-             "it is on for the attribute %s. ddblock's items do not have it, but a lock's item "
-             "that did would be deleted, and its fencing tokens would start at 1 again: better "
-             "switch it off",
+             "it is on for the attribute %s, which ddblock does not write. Never add it to a "
+             "lock's item: that would be deleted, and its fencing tokens would start at 1 again",
              attribute);
     }
     dynamodb_call_finish(&call);

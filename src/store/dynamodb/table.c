@@ -159,7 +159,8 @@ static ddblock_status read_ttl(struct setup *setup, bool *ret_on)
     dynamodb_call_finish(&call);
     if (ttl.enabled && strcmp(ttl.attribute, "expiresUnix") != 0) {
         return status_set(&setup->cause, DDBLOCK_INVALID,
-                          "it has TTL for another attribute than expiresUnix: switch it off first");
+                          "it has TTL for another attribute than expiresUnix, and a table can have "
+                          "only one: give the locks a table of their own");
     }
     *ret_on = ttl.enabled;
     return status;

@@ -237,8 +237,9 @@ TEST(time_to_live)
     expect_with(DESCRIBE_TTL, 200, TTL("ENABLED", "lockAcquiredTimeUnixMs"), DDBLOCK_INVALID,
                 "BAD ttl: it is on for lockAcquiredTimeUnixMs, an attribute of the locks");
     expect_with(DESCRIBE_TTL, 200, TTL("ENABLING", "leaseDurationMs"), DDBLOCK_INVALID, "BAD ttl");
-    expect_with(DESCRIBE_TTL, 200, TTL("ENABLED", "expires"), DDBLOCK_OK,
-                "NOTE ttl: it is on for the attribute expires");
+    expect_with(
+        DESCRIBE_TTL, 200, TTL("ENABLED", "expires"), DDBLOCK_OK,
+        "NOTE ttl: it is on for the attribute expires, which ddblock does not write. Never");
     expect_with(DESCRIBE_TTL, 200, TTL("ENABLED", "expiresUnix"), DDBLOCK_OK,
                 "GOOD ttl: it deletes unused locks");
     expect_with(DESCRIBE_TTL, 200, "{}", DDBLOCK_OK, "GOOD ttl: off");
