@@ -30,7 +30,7 @@ token_of() {
     start_holder --owner alice
     [ "$(token_of build)" = 1 ]
     run -75 ddblock raise --above 1000
-    [[ $output == *"held: the lock is held by alice (token 1, "*"1 lock continues above 1000" ]]
+    [[ $output == *"held: the lock is held by alice (token 1, "*"ddblock break --if-token 1"*"1 lock continues above 1000" ]]
     [ "$(token_of build)" = 1001 ]
     run -64 ddblock raise build
     [[ $output == *"Give --above N" ]]
@@ -43,4 +43,11 @@ token_of() {
     run -78 ddblock raise --above 1000 closed
     run -0 ddblock raise --above 1000
     [ "$output" = "0 locks continue above 1000" ]
+}
+
+@test "a paused lock is skipped, with the remedy" {
+    ddblock run build -- true
+    ddblock pause --for 1h build
+    run -75 ddblock raise --above 1000
+    [[ $output == *'run "ddblock resume", raise its token, and pause it again'* ]]
 }
