@@ -109,7 +109,7 @@ TEST_ON_BOTH_EMULATORS(foreign_items_are_listed_as_what_they_are)
     assert_non_null(body);
     table_open(&table, *state);
     put_item(&table, getenv(*state), "a\\u0001\\\"", ",\"fencingToken\":{\"S\":\"x\"}");
-    put_item(&table, getenv(*state), "b", ",\"guid\":{\"S\":\"x\"}");
+    put_item(&table, getenv(*state), "b", ",\"guid\":{\"S\":\"x\"},\"owner\":{\"S\":\"me\"}");
     size = (size_t)sprintf(body,
                            "{\"TableName\":\"%s\",\"Item\":{\"id\":{\"S\":\"c\"},"
                            "\"owner\":{\"S\":\"",

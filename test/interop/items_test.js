@@ -132,7 +132,8 @@ const STRANGERS = {
     "written by Go's dynamolock": {
         ownerName: { S: "host-1" }, leaseDuration: { S: "20s" }, recordVersionNumber: { S: "17:ab" }
     },
-    "it has no guid": { name: { S: "Anna" } }
+    "it has no guid": { name: { S: "Anna" } },
+    "it has no owner": { name: { S: "Anna" }, guid: { S: "a-17" } }
 };
 
 async function playStranger(endpoint, defect)
@@ -145,6 +146,7 @@ async function playStranger(endpoint, defect)
     const tried = await run(where, lock, "--no-wait", "--fail-closed");
     assert.equal(tried.status, 75, `as for the package, it is in the way: ${tried.err}`);
     assert.match(tried.err, new RegExp(defect));
+    assert.equal((await sides.tool(where, ["break", "--yes", "--table", where.table, lock.text])).status, 78);
     assert.deepEqual(await sides.readItem(where, lock), before);
     const shown = await sides.tool(where, ["show", "--table", where.table, lock.text]);
     assert.match(shown.out, new RegExp(defect));

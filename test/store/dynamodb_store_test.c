@@ -98,6 +98,7 @@ static void get_item(struct contract *contract, const struct lock_id *id, char *
 }
 
 #define GUID     ",\"guid\":{\"B\":\"AAEC\"}"
+#define OWNED    ",\"owner\":{\"S\":\"me\"}"
 #define TOKEN(n) ",\"fencingToken\":{\"N\":\"" n "\"}"
 #define LEASE(n) ",\"leaseDurationMs\":{\"N\":\"" n "\"}"
 #define HELD     GUID TOKEN("7") LEASE("10000")
@@ -112,9 +113,10 @@ TEST(foreign_items_are_not_acquired)
         enum record_kind kind;
     } items[] = {
         {"", RECORD_STRANGER},
-        {GUID, RECORD_FAIL_CLOSED},
-        {GUID LEASE("1"), RECORD_FAIL_CLOSED},
-        {",\"guid\":{\"S\":\"x\"}", RECORD_FAIL_CLOSED},
+        {GUID, RECORD_STRANGER},
+        {GUID OWNED, RECORD_FAIL_CLOSED},
+        {GUID LEASE("1") OWNED, RECORD_FAIL_CLOSED},
+        {",\"guid\":{\"S\":\"x\"}" OWNED, RECORD_FAIL_CLOSED},
         {",\"guid\":{\"BOOL\":true}", RECORD_BAD},
         {HELD, RECORD_FAIL_OPEN},
         {GUID TOKEN("7") LEASE("1E+4"), RECORD_FAIL_OPEN},

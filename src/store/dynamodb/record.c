@@ -73,7 +73,7 @@ static const char *read_guid(const struct attribute *attribute, struct record *r
     return NULL;
 }
 
-/* A lock needs neither an owner nor a time, so an invalid value counts as missing and does not make
+/* The protocol needs the value of neither the owner nor the time, so an invalid one does not make
  * the item bad. */
 static void read_owner(struct bytes item, struct record *record)
 {
@@ -164,7 +164,9 @@ static const char *name_stranger(struct bytes item, struct record *record)
 }
 
 /* Reads the guid, lease and token, and returns what is wrong with them, or NULL. An item without a
- * fencing token is a fail-closed lock if it has a guid, and otherwise another program's record. */
+ * fencing token is a fail-closed lock if it has a guid and an owner, and otherwise another
+ * program's record. Every version of ddblock writes both, as does the npm package (FailClosed in
+ * its index.js). */
 static const char *read_lock(struct bytes item, struct record *record)
 {
     struct attribute attribute;
@@ -176,6 +178,10 @@ static const char *read_lock(struct bytes item, struct record *record)
         defect = read_guid(&attribute, record);
     } else {
         defect = name_stranger(item, record);
+    }
+    if (!is_open && defect == NULL && !attribute_find(item, "owner", &attribute)) {
+        record->kind = RECORD_STRANGER;
+        return "it has no owner, so it is another program's record";
     }
     if (is_open && defect == NULL) {
         defect = read_lease(item, record);

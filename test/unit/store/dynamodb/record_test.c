@@ -71,8 +71,8 @@ TEST(an_item_without_a_token_is_fail_closed)
 {
     static const char *const items[] = {
         "{" ID "," GUID "," OWNER "}",
-        "{" ID "," GUID "," LEASE "}",
-        "{" ID "," GUID ",'leaseDurationMs':{'N':'0'}}",
+        "{" ID "," GUID "," OWNER "," LEASE "}",
+        "{" ID "," GUID "," OWNER ",'leaseDurationMs':{'N':'0'}}",
         "{" ID "," GUID ",'owner':{'N':'1'}}",
     };
 
@@ -83,7 +83,7 @@ TEST(an_item_without_a_token_is_fail_closed)
     assert_string_equal(record_from(items[0]).owner, "me");
 }
 
-TEST(an_item_without_a_guid_is_no_lock)
+TEST(an_item_without_a_guid_or_an_owner_is_no_lock)
 {
     static const struct {
         const char *item;
@@ -93,6 +93,7 @@ TEST(an_item_without_a_guid_is_no_lock)
         {"{}", "guid", ""},
         {"{" ID ",'name':{'S':'Anna'}}", "guid", ""},
         {"{" ID "," OWNER "}", "guid", "me"},
+        {"{" ID "," GUID "}", "owner", ""},
         {"{'key':{'S':'a'},'ownerName':{'S':'host-1'},'leaseDuration':{'S':'20000'},"
          "'recordVersionNumber':{'S':'0b5c7c6c-6d0b-4d43-9f3c-6f5e0c6f2f4b'}}",
          "awslabs", "host-1"},

@@ -100,7 +100,7 @@ TEST(reads_that_were_answered)
     static const struct row rows[] = {
         {REQUEST_READ, 200, "{}", OUTCOME_FOUND, 0, RECORD_ABSENT, 0, NULL},
         {REQUEST_READ, 200, "{\"Item\":" ITEM "}", OUTCOME_FOUND, 0, RECORD_FAIL_OPEN, 0, NULL},
-        {REQUEST_READ_LATEST, 200, "{\"Item\":{\"id\":{\"S\":\"a\"},\"guid\":{\"B\":\"AQID\"}}}",
+        {REQUEST_READ_LATEST, 200, "{\"Item\":{\"owner\":{\"S\":\"a\"},\"guid\":{\"B\":\"AQID\"}}}",
          OUTCOME_FOUND, 0, RECORD_FAIL_CLOSED, 0, NULL},
         {REQUEST_READ_LATEST, 200, "{\"Item\":{\"fencingToken\":{\"N\":\"x\"}}}", OUTCOME_FOUND, 0,
          RECORD_BAD, 0, NULL},
@@ -116,7 +116,8 @@ TEST(refusals)
          "{\"__type\":\"com.amazonaws.dynamodb.v20120810#" REFUSAL "\",\"Item\":" ITEM "}",
          OUTCOME_REFUSED, 0, RECORD_FAIL_OPEN, 0, NULL},
         {REQUEST_ACQUIRE_CLOSED, 400,
-         "{\"__type\":\"" REFUSAL "\",\"Item\":{\"id\":{\"S\":\"a\"},\"guid\":{\"B\":\"AQID\"}}}",
+         "{\"__type\":\"" REFUSAL
+         "\",\"Item\":{\"owner\":{\"S\":\"a\"},\"guid\":{\"B\":\"AQID\"}}}",
          OUTCOME_REFUSED, 0, RECORD_FAIL_CLOSED, 0, NULL},
         {REQUEST_RENEW, 400, FAULT(REFUSAL, "no"), OUTCOME_REFUSED, 0, RECORD_UNKNOWN, 0, NULL},
         /* Not to be taken for a refusal. */
