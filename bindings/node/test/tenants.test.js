@@ -87,6 +87,32 @@ test("60 clients keep their connections and credentials with 1,024 descriptors",
     assert.strictEqual(connectionsAfter("cold", events), 0);
 });
 
+test("100 clients keep their connections once they have reconnected twice", async t =>
+{
+    const { events } = await service(t, 4096, "await serve(many(100, open), 'cold', 'cold', 'cold', 'warm');");
+
+    assert.strictEqual(connectionsAfter("cold", events), 0);
+});
+
+/* The requests' clients stay referenced, so that the garbage collector cannot help. */
+test("clients for requests with two locks neither pile up nor displace long-lived ones", async t =>
+{
+    const { events } = await service(t, 4096, `
+        const threads = () => fs.readdirSync("/proc/self/task").length, before = threads();
+        const tenants = many(5, open), requests = [];
+        while (requests.length < 240)
+        {
+            if (requests.length % 80 === 0) await serve(tenants, "tenant");
+            requests.push(...many(20, open));
+            await serve(requests.slice(-20), "cart", "stock");
+        }
+        await serve(tenants, "warm");
+        console.log("open:", threads() - before, "threads for", requests.length, "requests");
+        assert(threads() - before < 2 * 110);`);
+
+    assert.strictEqual(connectionsAfter("stock", events), 0);
+});
+
 test("long-lived clients make room for a burst, and are then kept again", async t =>
 {
     const { events } = await service(t, 1024, `
