@@ -180,6 +180,30 @@ for stop in signal.SIGHUP, signal.SIGTERM, signal.SIGINT:
     assert sorted(map(int, tokens)) == list(range(1, 13))
 
 
+def test_idle_threads_leave_uwsgis_stop_signals_alone(serve: Serve, table: str) -> None:
+    """Without a line to log, the store's thread never wakes. A session has a thread of its own."""
+    last = f"""
+import boto3, os, signal
+logging.getLogger().setLevel(logging.WARNING)
+masks = []
+class Session(boto3.Session):
+    def get_credentials(self):
+        masks.append(signal.pthread_sigmask(signal.SIG_BLOCK, []))
+        return super().get_credentials()
+other = ddblock.dynamodb({table!r}, session=Session())
+other.lock(str(os.getpid())).acquire().release()
+assert masks and not any(masks)  # a credential_process inherits the mask
+for stop in signal.SIGHUP, signal.SIGTERM, signal.SIGINT:
+    signal.pthread_sigmask(signal.SIG_BLOCK, [stop])  # as if the main thread were slow to take it
+    os.kill(os.getpid(), stop)
+    time.sleep(0.1)
+    assert signal.sigtimedwait([stop], 0)
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, [stop])
+"""
+    *tokens, _ = serve("uwsgi --master --lazy-apps", 'ddblock.file("locks")', last)
+    assert sorted(map(int, tokens)) == list(range(1, 13))
+
+
 TASKS = """
 import celery
 folders = dict.fromkeys(["data_folder_in", "data_folder_out", "control_folder"], "broker")
