@@ -81,7 +81,7 @@ void child_reap(struct child *child)
             child->keeper = 0;
         }
         if (child->keeper == 0) {
-            if (!shared->gone) {
+            if (!shared->tree.gone) {
                 replace_keeper(child);
             }
             /* Report the command as killed, unless it had ended already. On Linux, the wait status
@@ -91,7 +91,7 @@ void child_reap(struct child *child)
         }
     }
     events_reap_orphans(child->keeper);
-    if (child->keeper == 0 && !shared->gone) {
+    if (child->keeper == 0 && !shared->tree.gone) {
         (void)tree_drop_empty_group(&shared->tree); /* at once, before the group's id is reused */
     }
 }
@@ -110,8 +110,8 @@ bool child_tree_is_gone(const struct child *child)
     struct shared *shared = child->shared;
     siginfo_t info = {0};
 
-    if (!shared->ended || shared->gone) {
-        return shared->gone;
+    if (!shared->ended || shared->tree.gone) {
+        return shared->tree.gone;
     }
     if (child->keeper == 0) {
         return tree_drop_empty_group(&shared->tree) && !tree_lives(&shared->tree);
@@ -146,7 +146,7 @@ void child_finish(struct child *child, bool rest_may_run)
         (void)kill(child->keeper, SIGKILL);
         (void)waitpid(child->keeper, NULL, 0);
     }
-    if (rest_may_run && shared->froze && !shared->gone) {
+    if (rest_may_run && shared->froze && !shared->tree.gone) {
         replace_keeper(child);
         (void)tree_drop_empty_group(&shared->tree);
         tree_signal(&shared->tree, TREE_OWN, SIGCONT);

@@ -214,10 +214,10 @@ static void reap(const struct keeper *keeper)
     /* Every living descendant is below one of our children, so without children the tree is
      * gone. */
     if (ended && tree_drop_empty_group(&shared->tree) && childless) {
-        shared->gone = true;
+        shared->tree.gone = true;
     }
     shared->ended = ended;
-    if (shared->gone) {
+    if (shared->tree.gone) {
         _exit(EXIT_DONE);
     }
     if (news) {
@@ -365,7 +365,7 @@ static _Noreturn void keep(struct keeper *keeper)
         keeper->event.continued = false;
         obey(keeper, &orders);
         if (orders.over) {
-            shared->gone = keeper->event.gone;
+            shared->tree.gone = keeper->event.gone;
             _exit(EXIT_DONE);
         }
         if (!instant_before(keeper->event.now, keeper->look_at)) {

@@ -31,7 +31,6 @@ struct shared {
     atomic_bool ignored_ttou;    /* the command exited with 130, and ignored SIGTTOU */
     atomic_bool was_interactive; /* it also ignored what an interactive shell does */
     atomic_bool ended;           /* the command has ended, and wait_status is valid */
-    atomic_bool gone;            /* the whole tree has ended, and the keeper exits */
     atomic_bool froze;           /* the keeper has begun to freeze the tree at least once */
 
     struct witness_notes witness_notes;

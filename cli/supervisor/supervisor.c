@@ -103,7 +103,7 @@ static void observe(struct supervisor *supervisor)
     event->ended = shared->ended;
     event->end_signal = event->ended ? child_end_signal(child) : 0;
     event->status = event->ended ? child_status(child) : 0;
-    event->gone = event->gone || (event->ended && shared->gone);
+    event->gone = event->gone || (event->ended && shared->tree.gone);
     event->group_lives = shared->tree.group != 0;
     event->signal = events_take(supervisor->events);
     event->from_keeper = child->keeper != 0 && supervisor->events->sender == child->keeper;

@@ -32,6 +32,7 @@ struct tree {
     _Atomic pid_t group; /* the command's group; 0: it is empty, and its id may be reused */
     atomic_uint reaped;  /* incremented each time before the keeper reaps a process */
     atomic_bool adopts;  /* false: orphans go to init, not to the keeper or ddblock */
+    atomic_bool gone;    /* the whole tree has ended, and the keeper exits */
 
     /* The following pids are numbered as in /proc. They differ from those that kill() takes if
      * /proc was mounted for an outer PID namespace. */

@@ -67,6 +67,24 @@ next_holder_is_alone() {
     wait_until is_dead "$(<pid)"
 }
 
+# Stopping ddblock stands in for a machine that is too busy to run it.
+@test "a worker in its own session is ended if ddblock sees SIGTERM before the keeper's death" {
+    local keeper
+    sed -i 's/trap ""/trap "sleep 0.5; exit"/' worker
+    start_ddblock "$LOCK" -- sh -c 'echo $PPID >keeper; setsid -w ./worker; true'
+    holder_pid=$pid
+    wait_until test -s pid
+    keeper=$(<keeper)
+    kill -STOP "$pid"
+    wait_until is_stopped "$pid"
+    kill -KILL "$keeper"
+    wait_until is_dead "$keeper"
+    kill -TERM "$pid"
+    kill -CONT "$pid"
+    next_holder_is_alone
+    expect_end 137 "$pid"
+}
+
 @test "without a timer, --max-hold still ends the job" {
     need_strace
     run -124 refusing timerfd_settime "$DDBLOCK" run "${PLACE[@]}" --max-hold 200ms "$LOCK" -- sleep 60
