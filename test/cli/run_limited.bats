@@ -85,6 +85,25 @@ next_holder_is_alone() {
     expect_end 137 "$pid"
 }
 
+# strace holds ddblock up as it looks at the disk. The second look follows the first attempt.
+@test "a run survives if a full disk is freed just after an attempt" {
+    local look namespace=(unshare --mount)
+    need_strace
+    [ "$(id -u)" -eq 0 ] || namespace+=(--map-root-user)
+    "${namespace[@]}" true || skip "no file system to fill"
+    mkdir disk
+    for look in 2 3; do
+        "${namespace[@]}" timeout 60 bash -euc '
+            mount -t tmpfs -o size=6m none disk
+            ! cat /dev/zero >disk/rest 2>/dev/null
+            : >trace
+            strace -o trace -e trace=statfs -e inject=statfs:delay_enter=200ms "$1" run --file disk/locks job -- true &
+            until [ "$(grep -c "^statfs(\"disk\"" trace)" -ge "$2" ]; do sleep 0.02; done
+            rm disk/rest
+            wait $!' bash "$DDBLOCK" "$look"
+    done
+}
+
 @test "without a timer, --max-hold still ends the job" {
     need_strace
     run -124 refusing timerfd_settime "$DDBLOCK" run "${PLACE[@]}" --max-hold 200ms "$LOCK" -- sleep 60
