@@ -78,11 +78,16 @@ try_trees() {
     done
 }
 
-# Most trees have a process that never ends by itself.
+# Most trees have a process that never ends by itself. The gaps between the signals double, because each makes
+# ddblock read all of /proc, and on a busy machine a steady stream would postpone the release.
 insist() {
+    local tick=0 due=2
     until is_dead "$pid"; do
-        sleep 0.6
-        kill -TERM "$pid" 2>/dev/null || true
+        sleep 0.3
+        if ((++tick == due)); then
+            kill -TERM "$pid" 2>/dev/null || true
+            due=$((2 * due))
+        fi
     done
 }
 
