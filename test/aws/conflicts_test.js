@@ -1,4 +1,4 @@
-/* conflicts_test.js - writes that collide with transactions on the lock's item. The emulators run one
+/* conflicts_test.js - writes that collide with transactions, or with another Region. The emulators run one
  * request at a time and never report that, so the proxy does. */
 "use strict";
 
@@ -42,4 +42,22 @@ test("a lock that is lost to conflicts names them", { skip: !ENDPOINT }, async t
 
     assert.equal(status, 76);
     assert.match(output, /keeps colliding with transactions/);
+});
+
+test("a lasting conflict with another Region neither prolongs a wait nor floods the table", { skip: !ENDPOINT }, async t =>
+{
+    let times = [];
+    const ddblock = await tapTable(t, ENDPOINT, (operation, parameters, send) =>
+        operation === "UpdateItem" && times.push(performance.now()) ? errorReply("ReplicatedWriteConflictException") : send(parameters));
+
+    for (const [option, writesMax] of [["--no-wait", 4], ["--wait 2s", 8]])
+    {
+        times = [];
+        const { status, output } = await ddblock(`run ${option} a -- true`);
+        const tookMs = Math.round(times.at(-1) - times[0]);
+
+        t.diagnostic(`${option}: ${times.length} writes in ${tookMs} ms`);
+        assert.equal(status, 69, output);
+        assert.ok(times.length <= writesMax && tookMs < 6000);
+    }
 });

@@ -60,6 +60,20 @@ scenario("errors of DynamoDB", TABLE, async (stage, language) =>
         refusal(stage, language, status, await stage.through(() => reply))));
 });
 
+/* The usual delays between four tries add up to 175 ms at most. */
+scenario("a job that another Region is just starting is busy", TABLE, async (stage, language, other) =>
+{
+    const job = { once_per: 3600000 };
+    let endMs;
+    const proxy = await stage.through((operation, parameters, send) =>
+        (operation === "UpdateItem" && performance.now() < (endMs ??= performance.now() + 500)
+            ? errorReply("ReplicatedWriteConflictException")
+            : send(parameters)));
+
+    await stage.holder(other, job);
+    await refusal(stage, language, "NOT_ACQUIRED", { ...job, ...proxy });
+});
+
 /* The tool exits with its command's status then. */
 scenario("a release without a reply", { ...TABLE, languages: ["C", "C++", "Python", "Node.js"] }, async (stage, language) =>
 {
