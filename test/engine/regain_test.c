@@ -66,3 +66,23 @@ TEST_WITH(a_short_sleep_is_told_as_one_event, still_set_up, still_tear_down)
     carry_out_all(f);
     assert_int_equal(release(f, lock), DDBLOCK_OK);
 }
+
+static void throttle(struct still *f)
+{
+    fake_store_reply(&f->fake, 0,
+                     (struct outcome){.kind = OUTCOME_FAILED, .status = DDBLOCK_THROTTLED});
+    turn(f);
+}
+
+TEST_WITH(releasing_a_lapsed_lock_names_the_failed_heartbeat, still_set_up, still_tear_down)
+{
+    struct still *f = *state;
+    struct ddblock_lock *lock = woken(f);
+    ddblock_error error = {0};
+
+    throttle(f);
+    ddblock_release_start(lock);
+    carry_out_all(f);
+    assert_int_equal(ddblock_release_within(lock, 0, &error), DDBLOCK_LOST);
+    assert_non_null(strstr(error.message, ddblock_status_text(DDBLOCK_THROTTLED)));
+}
