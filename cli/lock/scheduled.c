@@ -25,8 +25,8 @@ static void say_not_run(const struct acquisition *acquisition, enum message_even
 {
     const struct scheduled_run *run = run_of(acquisition);
 
-    say_event(event, "%s is not run for %s (%s): %s", acquisition->location->shown, run->due_text,
-              run->schedule.zone, reason);
+    say_event(event, "%s: skipped the run for %s (%s): %s", acquisition->location->shown,
+              run->due_text, run->schedule.zone, reason);
 }
 
 /* Writes a message that says that the item has a different schedule, what the consequence is, and
@@ -76,13 +76,11 @@ void scheduled_report_skip(const struct acquisition *acquisition, const struct s
     (void)utc_time(time, skip_mark_unix_ms(facts));
     switch (skip) {
     case SKIP_MAY_REPEAT:
-        say_may_repeat(
-            acquisition, &facts->found,
-            "its time is not at least three quarters of the shorter period after that run");
+        say_may_repeat(acquisition, &facts->found, "it is due too soon after that run");
         return;
     case SKIP_OTHER_SCHEDULE:
     case SKIP_OTHER_SCHEDULE_DONE:
-        (void)change_text(reason, acquisition, &facts->found, ", and counts for this time too");
+        (void)change_text(reason, acquisition, &facts->found, ", and already counts as this run");
         break;
     case SKIP_OVERTAKEN:
         (void)snprintf(reason, sizeof(reason),
@@ -92,21 +90,21 @@ void scheduled_report_skip(const struct acquisition *acquisition, const struct s
         break;
     case SKIP_FAILED:
         (void)snprintf(reason, sizeof(reason),
-                       "its run did not succeed, and --at-most-once forbids a second one; --again "
-                       "repeats it by hand");
+                       "the first attempt did not succeed, and --at-most-once forbids a second "
+                       "one; --again repeats it by hand");
         break;
     case SKIP_DISPLACED:
         (void)snprintf(reason, sizeof(reason),
-                       "a run that was due at %s, by another schedule or none, counts for that "
-                       "time too. Check the job's other starts; --again runs it anyway",
+                       "a run that was due at %s, outside this schedule, already counts as this "
+                       "run. Check the job's other starts; --again runs it anyway",
                        time);
         break;
     default:
         assert(skip == SKIP_LATE);
         (void)snprintf(
             reason, sizeof(reason),
-            "this start is late for that time, whose run is done. Check that the scheduler has the "
-            "same expression and time zone; if it retries on purpose, add --quiet");
+            "it is already done, and this start is over 5 minutes late. Check that the scheduler "
+            "has the same expression and time zone; if it retries on purpose, add --quiet");
         break;
     }
     say_not_run(acquisition, event_of(skip, acquisition->session->lock_options), reason);
@@ -134,14 +132,14 @@ bool scheduled_report_busy(const struct acquisition *acquisition, const ddblock_
         break;
     case SKIP_DISPLACED:
         (void)snprintf(reason, sizeof(reason),
-                       "%.300s, but not for this time. Check that the job ends before its next "
-                       "time, or give it a longer --wait",
+                       "%.300s, for a different run. Check that the job ends before its next time, "
+                       "or give it a longer --wait",
                        cause);
         break;
     case SKIP_LATE:
         (void)snprintf(
             reason, sizeof(reason),
-            "this start is late for that time, and %.300s. That run is still working, or was "
+            "this start is over 5 minutes late, and %.300s. That run is still working, or was "
             "killed and its lease has not ended; a longer --wait lets a restart take over. If this "
             "is not a restart, compare the scheduler's expression and time zone",
             cause);
@@ -196,7 +194,8 @@ bool scheduled_may_run(const struct acquisition *acquisition, enum scheduled_ver
         (void)ddblock_lock_set_result(acquisition->lock, DDBLOCK_RESULT_STOPPED, -1, NULL);
         return false;
     }
-    say_event(MESSAGE_WARNING, "%s is run for %s (%s), but %s", acquisition->location->shown,
-              run->due_text, run->schedule.zone, change_text(reason, acquisition, &found, ""));
+    say_event(MESSAGE_WARNING, "%s: starting the run for %s (%s), but %s",
+              acquisition->location->shown, run->due_text, run->schedule.zone,
+              change_text(reason, acquisition, &found, ""));
     return true;
 }

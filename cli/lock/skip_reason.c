@@ -17,7 +17,8 @@ enum { DATE_NUMBER_MIN = 100000 };
  * wrong time zone accounts for less than a day. */
 enum { AHEAD_MS_MAX = 24 * 60 * 60 * 1000 };
 
-/* A start is late if it comes more than this long after its scheduled time. */
+/* A start is late if it comes more than this long after its scheduled time. Two messages in
+ * scheduled.c state the figure. */
 enum { ON_TIME_MS = 5 * 60 * 1000 };
 
 static bool has_used_its_only_try(const struct skip_facts *facts)

@@ -44,20 +44,20 @@ static void report(const struct acquisition *acquisition, const struct skip_fact
         scheduled_report_skip(acquisition, facts, reason);
     } else if (reason == SKIP_NUMBER_FELL) {
         say_event(MESSAGE_WARNING,
-                  "%s: run number %" PRId64 " is not run, since number %" PRId64
+                  "%s: skipped run number %" PRId64 ", since number %" PRId64
                   " came before it; run numbers (--slot) must rise",
                   shown, options->acquire.once_slot, facts->last.done_slot);
         say_event(MESSAGE_WARNING, "%s: if that number was wrong, \"ddblock reset\" forgets it",
                   shown);
     } else if (reason == SKIP_FAILED) {
         say_event(MESSAGE_WARNING,
-                  "%s is not run: its run began at %s and did not succeed, and --at-most-once "
-                  "forbids a second one; --again repeats it by hand",
+                  "%s: skipped this run: the first attempt began at %s and did not succeed, and "
+                  "--at-most-once forbids a second one; --again repeats it by hand",
                   shown, utc_time(time, facts->last.begun_unix_ms));
     } else if (reason == SKIP_DISPLACED) {
         say_event(MESSAGE_WARNING,
-                  "%s is not run: a run outside the schedule, at %s, counts for this period too; "
-                  "start such runs with --again",
+                  "%s: skipped this run: a run outside the schedule, at %s, counts for this period "
+                  "too; start such runs with --again",
                   shown, utc_time(time, facts->last.done_unix_ms));
     }
 }

@@ -142,7 +142,7 @@ static void note_holder(struct waiting *waiting, ddblock_lock *lock)
         waiting_clear(waiting);
         say_event(MESSAGE_WARNING,
                   "%s: this command already runs under this lock (token %" PRIu64
-                  "): it waits for the end of the \"ddblock run\" that started it",
+                  "): it may deadlock, waiting for the \"ddblock run\" that started it",
                   waiting->location->shown, holder.fencing_token);
     }
 }

@@ -182,8 +182,7 @@ static void say_of_lock(const struct supervisor *supervisor, enum remark remark)
                   "%s is held again, nobody else has had it: the command continues", shown);
         break;
     case REMARK_MAX_HOLD:
-        say_event(MESSAGE_MAX_HOLD,
-                  "%s has been held for %s, which is --max-hold: the job is ended", shown,
+        say_event(MESSAGE_MAX_HOLD, "%s reached --max-hold (%s); terminating the job", shown,
                   duration_text(duration, supervisor->max_hold_ms));
         break;
     default:
@@ -232,8 +231,8 @@ static void say_remark(const struct supervisor *supervisor, const struct order *
         break;
     case REMARK_NO_SHELL:
         say_event(MESSAGE_WARNING,
-                  "no shell is left to give the command the terminal: it continues under %s, and "
-                  "gets an error from the terminal",
+                  "no shell is left to bring the command to the foreground: it keeps running and "
+                  "holding %s, but its terminal I/O fails",
                   shown);
         break;
     case REMARK_SELF_STOPPED:

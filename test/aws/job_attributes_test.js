@@ -93,7 +93,7 @@ test("a skipped start makes one request", whenLate, async t =>
     for (const start of [YEARLY, `${YEARLY} --at-most-once`, `${MOVED} --at-most-once`])
     {
         requests = 0;
-        assert.match((await ddblock(`run ${start} a -- echo ran`)).output, /^ddblock: "a" is not run for .*\n$/);
+        assert.match((await ddblock(`run ${start} a -- echo ran`)).output, /^ddblock: "a": skipped the run for .*\n$/);
         assert.equal(requests, 1);
     }
 });
@@ -254,7 +254,7 @@ test("a blocked run does not take the lock if its outcome cannot be recorded", o
         (/jobRun|jobToken/.test(JSON.stringify(parameters)) ? errorReply("AccessDeniedException") : send(parameters)));
 
     await ddblock("run --slot 1798241669 a -- true");
-    assert.match((await ddblock("run --slot 20270103 a -- true")).output, /is not run/);
+    assert.match((await ddblock("run --slot 20270103 a -- true")).output, /skipped run number/);
     assert.equal(JSON.parse((await ddblock("show --json a")).output).token, 1);
 });
 

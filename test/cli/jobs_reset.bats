@@ -107,7 +107,7 @@ records_every_end() {
     run -1 at_hour 0 ddblock run --once-per 1d "$LOCK" -- false
     at_hour 8 ddblock run --once-per 1d "$LOCK" -- true
     run -0 at_hour 24 ddblock run --once-per 1d "$LOCK" -- echo night
-    [[ $output == *'is not run: a run outside the schedule'*'--again' ]]
+    [[ $output == *'skipped this run: a run outside the schedule'*'--again' ]]
     run -1 at_hour 39 ddblock jobs --overdue
 }
 
@@ -127,7 +127,7 @@ skipped_after() {
     for hours in '0 21 24' '0 12 28' '5 12 24' '0 19 20 24' '10 24'; do
         # shellcheck disable=SC2086 # they are words
         run -0 skipped_after $hours
-        [[ $output == *'is not run: a run outside the schedule'* ]]
+        [[ $output == *'skipped this run: a run outside the schedule'* ]]
     done
     # A late machine, after a failure in the same period and in the one before.
     for hours in '0 1 5' '0 24 29'; do
@@ -149,13 +149,13 @@ skipped_after() {
     at_hour 0 ddblock run --once-per 1d "$LOCK" -- true
     at_hour 33 ddblock run --once-per 1d "$LOCK" -- true
     run -0 at_hour 48 ddblock run --once-per 1d "$LOCK" -- echo night
-    [[ $output == *'is not run: a run outside the schedule'* ]]
+    [[ $output == *'skipped this run: a run outside the schedule'* ]]
 }
 
 @test "a slot from the future is reported, raises the alarm, and can be reset" {
     at_hour 8760 ddblock run --slot 20280101 --every 1d "$LOCK" -- true
     run -0 ddblock run --slot 20270101 --every 1d "$LOCK" -- echo ran
-    [[ $output == *'run number 20270101 is not run'*'ddblock reset'* ]]
+    [[ $output == *'skipped run number 20270101'*'ddblock reset'* ]]
     run -1 ddblock jobs --overdue
     run -1 ddblock list --not-done-for 26h
     ddblock reset --yes "$LOCK"
@@ -170,7 +170,7 @@ skipped_after() {
     at_hour -48 ddblock run --slot 1798241669 "$LOCK" -- true
     for _ in 1 2; do
         run -0 ddblock run --slot 20270103 "$LOCK" -- echo ran
-        [[ $output == *'is not run'* ]]
+        [[ $output == *'skipped run number'* ]]
     done
     row_matches "$LOCK failed - * skipped * ago !"
     run -1 ddblock jobs --overdue
@@ -187,7 +187,7 @@ is_untouched() {
     at_hour 0 ddblock run --slot 2027010103 "$LOCK" -- true
     at_hour 24 ddblock run --slot 2027010203 "$LOCK" -- true
     run -0 at_hour 48 ddblock run --slot 20270103 "$LOCK" -- echo ran
-    [[ $output == *'is not run'* ]]
+    [[ $output == *'skipped run number'* ]]
     is_untouched 48 2
     at_hour 48 ddblock run --slot 2027010303 --every 7d "$LOCK" -- true
     at_hour 96 ddblock run --slot 20270105 "$LOCK" -- true

@@ -110,7 +110,7 @@ runs_once() {
     use_file
     run -1 once --at-most-once "$LOCK" -- false
     run -0 once --at-most-once "$LOCK" -- echo ran
-    [[ $output == *'is not run: its run began at '*' and did not succeed'* ]]
+    [[ $output == *'skipped this run: the first attempt began at '*' and did not succeed'* ]]
     run -0 once "$LOCK" -- echo 'at least once'
     [ "$output" = 'at least once' ]
 }
@@ -124,7 +124,7 @@ runs_once() {
     run -0 ddblock run --slot 0024 "$LOCK" -- echo 24
     [ "$output" = 24 ]
     run -0 ddblock run --slot 1 "$LOCK" -- echo 1
-    [[ $output == *'run number 1 is not run, since number 24 came before it; run numbers (--slot) must rise'* ]]
+    [[ $output == *'skipped run number 1, since number 24 came before it; run numbers (--slot) must rise'* ]]
     run -0 ddblock show --json "$LOCK"
     [[ $output == *'"done_slot":24'* ]]
     run -0 ddblock show "$LOCK"

@@ -171,7 +171,7 @@ one_leader_at_all_times() {
 @test "--max-hold: SIGTERM, the grace, SIGKILL, status 124, and no success" {
     run -124 ddblock run --max-hold 1s --grace 1s --once-per 1h "$LOCK" -- \
         sh -c 'trap "exit 0" TERM; setsid ./serve one & wait'
-    [ "$output" = 'ddblock: "leader" has been held for 1 s, which is --max-hold: the job is ended' ]
+    [ "$output" = 'ddblock: "leader" reached --max-hold (1 s); terminating the job' ]
     [ "$(<log)" = "one TERM" ]
     is_dead "$(<one)"
     run -5 ddblock run --no-wait --once-per 1h --max-hold 1h "$LOCK" -- sh -c 'exit 5'
@@ -278,7 +278,7 @@ one_leader_at_all_times() {
     kill -CONT "$pid"
     expect_end 124 "$pid"
     [ "$(<log)" = "one TERM" ]
-    grep -q "which is --max-hold" err
+    grep -q "reached --max-hold" err
 }
 
 @test "a killed ddblock's lock in a file is kept for a job that has closed its descriptors" {

@@ -62,14 +62,14 @@ says() {
     start "$1" "${@:3}"
     [ "${#lines[@]}" -eq 1 ]
     # shellcheck disable=SC2053 # it is a pattern
-    [[ $output == ddblock:*" is not run for "$2 ]]
+    [[ $output == ddblock:*": skipped the run for "$2 ]]
 }
 
 # changes TIME DUE OPTION…: the start finds another schedule, says so, and runs the job.
 changes() {
     start "$1" "${@:3}"
     [ "${#lines[@]}" -eq 2 ]
-    [[ $output == *" is run for $2 ("*"A lock takes one schedule"* ]]
+    [[ $output == *": starting the run for $2 ("*"A lock takes one schedule"* ]]
     grep -qxF "$2" <<<"$output"
 }
 
@@ -101,7 +101,7 @@ late_starts() {
     runs "07 03:00" "07 03:00"
     skips "07 03:00"
     skips "07 03:04:50"
-    says "07 03:05:10" "2030-01-07T03:00:00+00:00 (UTC): this start is late*same expression and time zone*"
+    says "07 03:05:10" "2030-01-07T03:00:00+00:00 (UTC): it is already done*over 5 minutes late*same expression and time zone*"
     says "08 02:58" "2030-01-07T03:00:00+00:00 *"
     fails "08 03:00"
     runs "08 23:00" "08 03:00" # by hand, or a laptop that catches up
@@ -247,7 +247,7 @@ moves() {
     SCHEDULE='CRON_TZ=Asia/Tokyo 0 5 * * *' says "09 06:00" '2030-01-09T05:00:00+09:00 (Asia/Tokyo): *"0 5 * * *" (UTC), not*'
     SCHEDULE='CRON_TZ=Asia/Tokyo 0 5 * * *' changes "09 20:00" 2030-01-10T05:00:00+09:00
     at "10 03:02" ddblock run --once-per 1h "$LOCK" -- true
-    says "10 03:03" "*a run that was due at 2030-01-10T03:02*by another schedule or none*--again*"
+    says "10 03:03" "*a run that was due at 2030-01-10T03:02*outside this schedule*--again*"
     SCHEDULE=@monthly start "2030-02-01 00:00"
     SCHEDULE=@hourly fails "2030-02-01 01:00"
     alarm_between "2030-02-01 01:14" "2030-02-01 01:17"
@@ -313,13 +313,13 @@ overrun() {
     run -75 at "07 03:00" ddblock run --schedule @hourly --no-wait "$LOCK" -- true
     [ -z "$output" ]
     run -75 at "07 04:00" ddblock run --schedule @hourly --no-wait "$LOCK" -- true
-    [[ $output == *"is not run for 2030-01-07T04:00:00+00:00 (UTC): the lock is held"*"not for this time"* ]]
+    [[ $output == *"skipped the run for 2030-01-07T04:00:00+00:00 (UTC): the lock is held"*"for a different run"* ]]
     run -75 at "07 03:30" ddblock run --schedule @hourly --no-wait "$LOCK" -- true
-    [[ $output == *"this start is late"*"or was killed"* ]]
+    [[ $output == *"this start is over 5 minutes late"*"or was killed"* ]]
     run -75 at "07 03:30" ddblock run --schedule @hourly --no-wait --quiet "$LOCK" -- true
     [ -z "$output" ]
     run -75 at "07 04:00" ddblock run --schedule @hourly --no-wait --json-log "$LOCK" -- true
-    [[ $output == *'"not-acquired"'*"is not run for 2030-01-07T04:00:00+00:00 (UTC)"* ]]
+    [[ $output == *'"not-acquired"'*"skipped the run for 2030-01-07T04:00:00+00:00 (UTC)"* ]]
     run -75 at "07 04:00" ddblock run --schedule @daily --no-wait --quiet "$LOCK" -- true
     [[ $output == *"A lock takes one schedule"* ]]
     finishes
@@ -357,7 +357,7 @@ remembered() {
 edited() {
     SCHEDULE='0 3 1 * *' runs "01 03:00" "01 03:00" --at-most-once
     for SCHEDULE in '0 2 1 * *' '0 4 15 * *' '0 4 1 * *'; do
-        says "20 15:00" "*three quarters*--again runs it anyway*time zone" --at-most-once --quiet
+        says "20 15:00" "*due too soon*--again runs it anyway*time zone" --at-most-once --quiet
     done
     changes "2030-02-01 04:00" 2030-02-01T04:00:00+00:00 --at-most-once
     skips "2030-02-01 05:00" --at-most-once --quiet
@@ -375,10 +375,10 @@ always_late() {
     SCHEDULE='0 4 1 * *' runs "01 04:17" "01 04:00" --at-most-once
     SCHEDULE='0 3 1 * *' changes "2030-02-01 03:17" 2030-02-01T03:00:00+00:00 --at-most-once
     # The new period is the shorter one, and three quarters of it are 18 hours.
-    SCHEDULE='59 20 * * *' says "2030-02-01 21:17" "*three quarters*" --at-most-once
+    SCHEDULE='59 20 * * *' says "2030-02-01 21:17" "*due too soon*" --at-most-once
     SCHEDULE='0 21 * * *' changes "2030-02-01 21:17" 2030-02-01T21:00:00+00:00 --at-most-once
     # Now the old one is, even after a run by hand with the new schedule.
-    SCHEDULE='59 14 2 * *' says "2030-02-02 15:17" "*three quarters*" --at-most-once
+    SCHEDULE='59 14 2 * *' says "2030-02-02 15:17" "*due too soon*" --at-most-once
     SCHEDULE='59 14 2 * *' changes "2030-02-02 15:18" 2030-02-02T14:59:00+00:00 --at-most-once --again
     SCHEDULE='0 15 2 * *' changes "2030-02-02 15:19" 2030-02-02T15:00:00+00:00 --at-most-once
 }

@@ -78,12 +78,12 @@ async function newTable(t)
 /* Each returns what the tool printed. Its key is a part of the message. */
 const TROUBLES = {
     "no recorded runs": table => table.says("jobs job"),
-    async "is late"(table)
+    async "minutes late"(table)
     {
         await table.runs(DAILY);
         return table.says(`run ${DAILY} job -- true`);
     },
-    async "not for this time"(table)
+    async "for a different run"(table)
     {
         await table.hold("--lease 1m");
         return table.says(`run ${DAILY} --no-wait job -- true`);
