@@ -101,6 +101,12 @@ void heap_set(struct heap *heap, struct heap_entry *entry, struct instant due)
     sift_up(heap, entry);
 }
 
+bool heap_has(const struct heap *heap, const struct heap_entry *entry)
+{
+    return entry->position > 0 && entry->position <= heap->size &&
+           heap->entries[entry->position - 1] == entry;
+}
+
 struct heap_entry *heap_first(const struct heap *heap)
 {
     return heap->size > 0 ? heap->entries[0] : NULL;

@@ -32,6 +32,9 @@ bool heap_reserve(struct heap *heap, size_t count);
 /* Sets or moves the entry's deadline; INSTANT_NEVER removes the entry from the heap. */
 void heap_set(struct heap *heap, struct heap_entry *entry, struct instant due);
 
+/* True if the entry is in this heap, and not in another or in none. */
+bool heap_has(const struct heap *heap, const struct heap_entry *entry);
+
 /* Returns the entry that is due first, without removing it, or NULL if the heap is empty. */
 struct heap_entry *heap_first(const struct heap *heap);
 

@@ -70,6 +70,10 @@ struct backend_operations {
 
     /* The following operations, except destroy, are optional and may be NULL. */
 
+    /* True if wait() has something to do even if no request is pending, such as repeating a DNS
+     * lookup for the next retry. */
+    bool (*has_work)(struct backend *backend);
+
     /* Says that the reply to the request with this tag is no longer needed. If the request was not
      * sent yet, it fails at once. */
     void (*withdraw)(struct backend *backend, uint64_t tag);
@@ -149,6 +153,11 @@ static inline const struct store_reply *backend_take_reply(struct backend *backe
 static inline void backend_wake(struct backend *backend)
 {
     backend->operations->wake(backend);
+}
+
+static inline bool backend_has_work(struct backend *backend)
+{
+    return backend->operations->has_work != NULL && backend->operations->has_work(backend);
 }
 
 static inline void backend_withdraw(struct backend *backend, uint64_t tag)

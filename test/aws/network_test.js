@@ -16,7 +16,7 @@ const path = require("path");
 const { test } = require("node:test");
 const { setTimeout: sleep } = require("timers/promises");
 
-const { BadNetwork } = require("../support/bad-network");
+const { BadNetwork, makeCertificates, whyNoNetwork } = require("../support/bad-network");
 const { unhurried, watch } = require("../support/stalls");
 const { DDBLOCK } = require("../support/tap");
 
@@ -80,7 +80,7 @@ function promisedMs(lease)
 
 /* "faults" are there from the start. "later" begin under the job, which then runs for a whole lease, or for "seconds".
  * "replies" says how many the fronts must have sent, by HTTP status. "after" is a message to wait for.
- * With "aged", the later faults begin only once libcurl has forgotten the address. */
+ * With "aged", the later faults begin only once the DNS answer has expired. */
 const CONDITIONS = {
     "an aged connection closes, and the name is gone": { aged: true, later: { connections: "closed", ...EMPTY } },
     "an aged connection closes, and lookups hang": { aged: true, later: { connections: "closed", ...NO_ANSWERS } },
@@ -91,6 +91,9 @@ const CONDITIONS = {
     },
     "an aged address hangs, and lookups fail for a while": {
         aged: true, later: { connections: "closed", fronts: ["new"], oldHangs: true, failedLookups: 8 }
+    },
+    "the name gives another address, and lookups and replies get slow": {
+        aged: true, later: { fronts: ["new"], lookupMs: 1200, replyMs: 1400 }
     },
     "the promised outage, with a lease of a minute": { lease: 60, later: { outageMs: promisedMs("1 min") } },
     "the address moves, and the first name server dies": { lease: 60, faults: { nameServers: 2 }, later: { ...MOVED, ...FIRST_DEAD } },
@@ -222,20 +225,7 @@ async function play(network, condition)
     }
 }
 
-function whyNot()
-{
-    try
-    {
-        execFileSync("unshare", ["--mount", "true"], { stdio: "ignore" });
-    }
-    catch
-    {
-        return "it needs root and a mount namespace";
-    }
-    return ENDPOINT ? false : "no DynamoDB to test with";
-}
-
-test("bad networks", { skip: whyNot(), concurrency: true }, async t =>
+test("bad networks", { skip: whyNoNetwork(ENDPOINT), concurrency: true }, async t =>
 {
     const directory = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-network-"));
     const names = Object.keys(CONDITIONS).filter(name => name.match(process.argv[2]));
@@ -254,14 +244,7 @@ test("bad networks", { skip: whyNot(), concurrency: true }, async t =>
     {
         t.diagnostic(`the priority stays as it is: ${error.message}`);
     }
-    for (const name of ["example", "stranger"])
-    {
-        const pem = `${directory}/${name}.pem`;
-
-        execFileSync("openssl", ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "1",
-            "-subj", `/CN=${name}`, "-addext", `subjectAltName=DNS:*.${name}.test`, "-keyout", pem, "-out", pem], { stdio: "pipe" });
-        fs.appendFileSync(`${directory}/trusted.pem`, fs.readFileSync(pem));
-    }
+    makeCertificates(directory);
     execFileSync(DDBLOCK, ["table", "create", "--endpoint", ENDPOINT, TABLE], { env: { ...ENV, ...staticKeys(), HOME: directory } });
     await Promise.all(names.map((name, index) => t.test(name, { skip: CONDITIONS[name].faults?.ipv6 && !HAS_IPV6 && "no IPv6" }, async each =>
     {

@@ -15,7 +15,7 @@ ROOT=$BATS_TEST_DIRNAME/../..
 # scripts/release takes too long for this set, but fails on a function that glibc 2.17 lacks.
 @test "every newer function of glibc has a stand-in for the wheel" {
     # These are old, and got new versions when they moved into libc.
-    local moved='^(__.*|dl(error|open|sym)|[fl]?stat|mknod|pthread_(condattr_setclock|create|detach|join|once|rwlock_.*|sigmask))$'
+    local moved='^(__.*|dl(addr|error|open|sym)|[fl]?stat|mknod|pthread_(condattr_setclock|create|detach|join|once|rwlock_.*|sigmask))$'
     local name names
     [ -e "$DDBLOCK_RELEASE" ] || skip "no release build"
     names=$(nm --dynamic --undefined-only "$DDBLOCK_RELEASE" | sed -En 's/.* (.*)@GLIBC_2\.(1[89]|[2-9][0-9])$/\1/p')

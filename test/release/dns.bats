@@ -1,8 +1,9 @@
 #!/usr/bin/env bats
 # dns.bats - the tool as one file finds the hosts that glibc finds (scripts/musl-resolver.patch). The DNS servers are on
-# loopback, and each command has its own /etc/resolv.conf, in a mount namespace.
+# loopback, and each command has its own /etc/resolv.conf, in a mount namespace. The tests use HTTPS, since
+# only then does ddblock look names up itself.
 
-load ../cli/helpers
+load ../aws/front
 
 HOST=dynamodb.example.test
 FOUND="^$HOST =found"
@@ -13,12 +14,16 @@ setup() {
     [ -x "$TOOL" ] || skip 'scripts/release has not built it'
     [ "$(id -u)" -eq 0 ] || skip 'only root may listen on port 53'
     [ -n "${DDBLOCK_TEST_DYNAMODB_ENDPOINT:-}" ] || skip 'no DynamoDB to test with'
-    export AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=test AWS_REGION=us-east-1 no_proxy='*'
+    export AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=test AWS_REGION=us-east-1
+    unset http_proxy https_proxy HTTPS_PROXY all_proxy ALL_PROXY
     cd "$BATS_TEST_TMPDIR" || exit
     servers=()
+    make_certificate good "DNS:$HOST,DNS:dynamodb.example,DNS:dynamodb,DNS:table" 1
+    start_front '{"test": {"secret": "test"}}' "$PWD/good.pem"
 }
 
 teardown() {
+    stop_front
     [ -z "${servers[*]}" ] || kill "${servers[@]}"
 }
 
@@ -40,7 +45,7 @@ inside() {
 }
 
 create_table() {
-    inside "$TOOL" table create --endpoint "http://$1:${DDBLOCK_TEST_DYNAMODB_ENDPOINT##*:}" "dns_$$_$RANDOM"
+    inside "$TOOL" table create --endpoint "https://$1:$front_port" --ca-file good.crt "dns_$$_$RANDOM"
 }
 
 # both_find [HOST]: the system, and the tool.
@@ -53,6 +58,7 @@ both_find() {
     serve '\.corp\.test =nodata' "$FOUND"
     configure "${POD[@]}"
     both_find
+    inside "$TOOL" table create --endpoint "http://$HOST:${DDBLOCK_TEST_DYNAMODB_ENDPOINT##*:}" "dns_$$_$RANDOM"
 }
 
 # glibc gives up here.

@@ -77,6 +77,33 @@ function keysReply(url)
         `<SessionToken>test</SessionToken><Expiration>${end.toISOString()}</Expiration></Credentials></Result>`;
 }
 
+/* Returns why tests with a BadNetwork must be skipped, or false. */
+function whyNoNetwork(emulator)
+{
+    try
+    {
+        execFileSync("unshare", ["--mount", "true"], { stdio: "ignore" });
+    }
+    catch
+    {
+        return "it needs root and a mount namespace";
+    }
+    return emulator ? false : "no DynamoDB to test with";
+}
+
+/* Writes example.pem and stranger.pem, each with a key and a certificate for *.NAME.test, and both into trusted.pem. */
+function makeCertificates(directory)
+{
+    for (const name of ["example", "stranger"])
+    {
+        const pem = `${directory}/${name}.pem`;
+
+        execFileSync("openssl", ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "1",
+            "-subj", `/CN=${name}`, "-addext", `subjectAltName=DNS:*.${name}.test`, "-keyout", pem, "-out", pem], { stdio: "pipe" });
+        fs.appendFileSync(`${directory}/trusted.pem`, fs.readFileSync(pem));
+    }
+}
+
 class BadNetwork
 {
     faults = { ...HEALTHY };
@@ -88,8 +115,7 @@ class BadNetwork
     #nameServers = [];
     #dropping = new Set();
 
-    /* The directory "certificates" has example.pem and stranger.pem, each with a key and a certificate for *.NAME.test,
-     * and both in trusted.pem. The other directory is the programs' home. */
+    /* "certificates" is the directory of makeCertificates(). The other directory is the programs' home. */
     constructor(emulator, certificates, directory)
     {
         Object.assign(this, { emulator: new URL(emulator), certificates, directory });
@@ -260,4 +286,4 @@ class BadNetwork
     }
 }
 
-module.exports = { BadNetwork };
+module.exports = { BadNetwork, makeCertificates, whyNoNetwork };

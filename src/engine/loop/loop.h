@@ -71,11 +71,12 @@ static inline bool loop_is_ready(const struct loop *loop)
     return loop->fresh_ready;
 }
 
-/* True if no request is queued or waiting for its reply. */
+/* True if no request is queued or waiting for its reply, and the backend has no other work. */
 static inline bool loop_is_idle(const struct loop *loop)
 {
     return loop->under_way == 0 && loop->queues[QUEUE_RENEWALS].first == NULL &&
-           loop->queues[QUEUE_RELEASES].first == NULL && loop->queues[QUEUE_OTHERS].first == NULL;
+           loop->queues[QUEUE_RELEASES].first == NULL && loop->queues[QUEUE_OTHERS].first == NULL &&
+           !backend_has_work(loop->backend);
 }
 
 /* Removes all remaining tasks and calls their ended(), whatever they were doing. */

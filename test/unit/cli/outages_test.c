@@ -6,7 +6,7 @@
 #include "support/testing.h"
 
 #include "core/machine.h"
-#include "net/http_curl_health.h"
+#include "net/route.h"
 #include "supervisor/kill_times.h"
 
 /* The time to connect and get a reply after the outage. */
@@ -17,7 +17,7 @@ enum { SEEDS = 300 };
 struct holder {
     struct machine machine;
     struct effects effects;
-    struct http_health health;
+    struct router router;
     struct instant now;
     struct guid fresh;
     uint32_t random;
@@ -56,17 +56,15 @@ static void fail_request(struct holder *holder, bool silent)
     const struct outcome failed = {.kind = OUTCOME_IN_DOUBT, .status = DDBLOCK_UNAVAILABLE};
     const struct http_request request = {.give_up_at = holder->effects.request.give_up_at,
                                          .patient_until = holder->effects.request.patient_until};
-    struct http_plan plan = http_health_plan(&holder->health, &request, holder->now);
-    enum http_ending ending = HTTP_ENDING_SERVER_ERROR;
+    struct route route = route_plan(&holder->router, &request, holder->now);
 
     if (silent && holder->machine.failures == 0) { /* it is sent on the open connection */
-        ending = HTTP_ENDING_BROKEN;
-        holder->now = plan.give_up_at;
+        route.sent = true;
+        holder->now = route.give_up_at;
     } else if (silent) {
-        ending = HTTP_ENDING_UNCONNECTED;
-        holder->now = instant_min(plan.give_up_at, after_ms(holder->now, plan.connect_timeout_ms));
+        holder->now = instant_min(route.give_up_at, instant_add(holder->now, route.connect_time));
     }
-    (void)http_health_record(&holder->health, &plan, ending, holder->now);
+    (void)route_end(&route, silent ? ROUTE_TIMED_OUT : ROUTE_SERVER_ERROR, holder->now);
     step(holder, EVENT_REPLY, &failed);
 }
 
@@ -80,6 +78,7 @@ static void run_to_first_heartbeat(struct holder *holder, int64_t lease_ms)
         .drift_ppm = 500,
     };
 
+    router_init(&holder->router, ROUTER_NO_BOOK, NULL);
     machine_init(&holder->machine, &config, &(struct machine_params){0});
     step(holder, EVENT_ACQUIRE, NULL);
     step(holder, EVENT_REPLY, &(struct outcome){.kind = OUTCOME_APPLIED, .token = 1});
@@ -161,19 +160,4 @@ TEST(a_search_for_a_connection_leaves_a_quarter_of_the_time_but_at_most_a_second
 {
     assert_in_range(search_ms(3000), 780, 810);
     assert_in_range(search_ms(60000), 20100, 20300);
-}
-
-static int64_t last_stretch_ms(int64_t lease_ms)
-{
-    struct holder holder = {0};
-
-    run_to_first_heartbeat(&holder, lease_ms);
-    return duration_to_ms(
-        instant_until(holder.effects.request.last_stretch_at, holder.machine.deadline));
-}
-
-TEST(the_last_stretch_begins_after_the_lock_is_at_risk_and_lasts_at_most_3_s)
-{
-    assert_int_equal(last_stretch_ms(3000), 940);
-    assert_int_equal(last_stretch_ms(60000), 3000);
 }

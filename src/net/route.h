@@ -1,0 +1,147 @@
+/* route.h - decides where and for how long a request connects. It knows nothing of libcurl.
+ *
+ * 1. A client keeps the last DNS answer for its host, and a lookup that fails changes nothing.
+ * 2. A new connection asks for a lookup if that answer is a minute old, or after a failure a second
+ *    old; all requests share the lookups, which run beside them (address_book.h).
+ * 3. A request waits for the lookup only if the answer has expired (after a minute, or after a
+ *    second if two requests have failed), and for at most half of its time; then it uses the old
+ *    answer.
+ * 4. A different answer restarts an unsent request once, unless that has reached an unexpired
+ *    address; a heartbeat that was sent gives up early only if its address has expired and has
+ *    left a request unanswered before.
+ * 5. While a retry's SYN gets no answer, a spare socket dials, and its success restarts the retry
+ *    (redial.h).
+ * 6. After two failures, connecting gets more time if it has timed out, and one request at a time
+ *    tries a new connection if the server has answered HTTP 5xx (probe.h).
+ *
+ * With ROUTER_NO_BOOK, the caller looks names up for each connection, and only rule 6 applies. */
+#ifndef NET_ROUTE_H
+#define NET_ROUTE_H
+
+#include "net/address_book.h"
+#include "net/http.h"
+#include "net/probe.h"
+#include "net/redial.h"
+
+/* Where new connections get their addresses. */
+enum router_source {
+    ROUTER_NO_BOOK,
+    ROUTER_BOOK,
+    ROUTER_BOOK_IF_KNOWN, /* until the book has an answer, the caller looks the name up too */
+};
+
+/* What has gone wrong since the last good reply. */
+struct router_failures {
+    unsigned count;   /* requests that were under way together count as one */
+    bool unconnected; /* one ran out of time before it had a connection */
+    bool unanswered;  /* one was sent on a new connection, and timed out */
+    bool unresolved;  /* the last one found no address */
+};
+
+/* What all requests of a client share. */
+struct router {
+    enum router_source source;
+    struct router_failures failures;
+    struct address_book book;
+    struct redial redial;
+    struct probes probes;
+};
+
+struct router_news {
+    enum address_news address;
+    enum redial_news redial;
+};
+
+enum route_address {
+    ROUTE_UNASKED, /* the request has not asked the book */
+    ROUTE_AWAITED, /* it waits for a lookup */
+    ROUTE_CURRENT, /* it uses the book's answer */
+    ROUTE_DOUBTED, /* the same, while a lookup checks that answer */
+    ROUTE_EXPIRED, /* the same, although the answer has expired */
+};
+
+/* How one request connects. */
+struct route {
+    struct router *router;
+    enum route_address address;
+    unsigned failures;  /* the router's count when the request began */
+    bool probe;         /* it must open a new connection */
+    long address_age_s; /* an answer of this age has expired */
+    struct duration connect_time;
+    struct instant asked_at;     /* when it asked the book */
+    struct instant wait_until;   /* for ROUTE_AWAITED */
+    struct instant search_until; /* as in http_request, but INSTANT_NEVER for no limit */
+    struct instant give_up_at;
+    int socket;     /* the one that this try has opened last, or -1 */
+    bool redialled; /* the spare socket was opened after that one */
+    bool sent;      /* the caller sets these two */
+    struct instant sent_at;
+};
+
+/* What the caller must do with a request. */
+enum route_order {
+    ROUTE_CONTINUE, /* nothing, but route_due() may have changed */
+    ROUTE_RESTART,  /* begin another try; the request has not been sent */
+    ROUTE_FAIL,     /* end the request, since there is no address */
+};
+
+enum route_ending {
+    ROUTE_GOOD_REPLY,
+    ROUTE_SERVER_ERROR,
+    ROUTE_UNRESOLVED,
+    ROUTE_TIMED_OUT,
+    ROUTE_BROKEN, /* any other failure */
+};
+
+/* The waker is woken when a lookup ends. */
+void router_init(struct router *router, enum router_source source, struct waker *waker);
+
+/* A forked child must not call this; see address_book_finish(). */
+void router_finish(struct router *router);
+
+/* Advances the lookups and the spare socket. True if there is news, which each request under way
+ * must get through route_hear(). */
+bool router_step(struct router *router, struct instant now, struct router_news *ret_news);
+
+/* When router_step() is due, unless the waker or the spare socket is ready before. */
+struct instant router_due(const struct router *router);
+
+/* Plans a new request. */
+struct route route_plan(struct router *router, const struct http_request *request,
+                        struct instant now);
+
+/* Shortens a probe, so that a heartbeat has time to go back to an open connection. */
+void route_leave_way_back(struct route *route, struct instant now);
+
+/* Begins a try, and returns how long it may take to connect. */
+struct duration route_begin_try(struct route *route, struct instant now);
+
+/* True if a try that needs a new connection must stop and call route_ask(). */
+bool route_must_ask(const struct route *route, const struct url *url);
+
+/* Asks the book for addresses. Returns ROUTE_RESTART, or ROUTE_CONTINUE if the request waits. */
+enum route_order route_ask(struct route *route, const struct url *url, struct instant now);
+
+/* Returns the text of the book's answer if the request should use it, and otherwise NULL. */
+const char *route_addresses(const struct route *route);
+
+/* Records that a try has opened a socket for this address. */
+void route_dial(struct route *route, int socket, const struct sockaddr *address, socklen_t size,
+                struct instant now);
+
+enum route_order route_hear(struct route *route, struct router_news news, struct instant now);
+
+/* When the wait for a lookup ends, or else the request. */
+struct instant route_due(const struct route *route);
+
+/* Ends a wait for a lookup that has failed or is late. */
+enum route_order route_fall_back(struct route *route);
+
+/* Handles a try that has failed. True if it was an unsent probe, which should now use an open
+ * connection. The request has then not ended. */
+bool route_go_back(struct route *route, enum route_ending ending, struct instant now);
+
+/* Records how a request has ended. True if the client's other connections should be replaced. */
+bool route_end(const struct route *route, enum route_ending ending, struct instant now);
+
+#endif

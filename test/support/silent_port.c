@@ -1,0 +1,55 @@
+/* silent_port.c - a TCP port on the loopback that drops all packets, until it is told to answer. */
+#include "support/silent_port.h"
+
+#include <linux/filter.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <unistd.h>
+
+#include "support/testing.h"
+
+/* The filter returns how many bytes of a packet to keep: socket(7), SO_ATTACH_FILTER. */
+static void keep_bytes(const struct silent_port *port, uint32_t count)
+{
+    struct sock_filter keep = BPF_STMT(BPF_RET, count);
+    struct sock_fprog filter = {1, &keep};
+
+    assert_int_equal(
+        setsockopt(port->listener, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter)), 0);
+}
+
+struct silent_port silent_port_open(int family)
+{
+    struct sockaddr_in v4 = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    struct sockaddr_in6 v6 = {.sin6_family = AF_INET6, .sin6_addr = IN6ADDR_LOOPBACK_INIT};
+    struct silent_port port = {.listener = socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0),
+                               .size = family == AF_INET ? sizeof(v4) : sizeof(v6)};
+    const void *any_port = family == AF_INET ? (void *)&v4 : (void *)&v6;
+
+    if (bind(port.listener, any_port, port.size) != 0) {
+        (void)close(port.listener);
+        skip();
+    }
+    assert_int_equal(getsockname(port.listener, (struct sockaddr *)&port.address, &port.size), 0);
+    assert_int_equal(listen(port.listener, 16), 0);
+    keep_bytes(&port, 0);
+    return port;
+}
+
+void silent_port_answer(const struct silent_port *port)
+{
+    keep_bytes(port, UINT32_MAX);
+}
+
+int silent_port_dial(const struct silent_port *port)
+{
+    int fd = socket(port->address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+
+    (void)connect(fd, (const struct sockaddr *)&port->address, port->size);
+    return fd;
+}
+
+void silent_port_await(int fd)
+{
+    assert_int_equal(poll(&(struct pollfd){.fd = fd, .events = POLLOUT}, 1, 30000), 1);
+}
