@@ -160,21 +160,17 @@ static bool terminal_stopped_group(const struct shared *shared, pid_t child, int
     return WIFSTOPPED(status) && WSTOPSIG(status) != SIGSTOP && getpgid(child) == shared->command;
 }
 
-/* This must be read before the command is reaped. See command_keeps_sigint in supervisor.c.
- *
- * An interactive shell ignores SIGTSTP, and also SIGTERM and SIGQUIT unless it has a trap for them.
- * But inside $(…) at a prompt, every command inherits SIGTSTP as ignored, and bash always ignores
- * SIGQUIT. There, only SIGTERM tells a shell from a script (bash(1), "Signals"). */
-static void note_ignored_signals(struct shared *shared)
+/* Returns the bits of enum ignored_signal. They must be read before the command is reaped. */
+static int ignored_signals(pid_t command)
 {
-    pid_t command = shared->tree.command;
     struct sigaction own = {0};
     bool inherited = sigaction(SIGTSTP, NULL, &own) == 0 && own.sa_handler == SIG_IGN;
 
-    shared->ignored_ttou = process_ignores_signal(command, SIGTTOU);
-    shared->was_interactive = process_ignores_signal(command, SIGTSTP) &&
-                              (process_ignores_signal(command, SIGTERM) ||
-                               (!inherited && process_ignores_signal(command, SIGQUIT)));
+    return (process_ignores_signal(command, SIGTTOU) ? IGNORED_TTOU : 0) |
+           (process_ignores_signal(command, SIGTSTP) ? IGNORED_TSTP : 0) |
+           (process_ignores_signal(command, SIGTERM) ? IGNORED_TERM : 0) |
+           (process_ignores_signal(command, SIGQUIT) ? IGNORED_QUIT : 0) |
+           (inherited ? IGNORED_TSTP_AT_START : 0);
 }
 
 /* Reaps the children that have ended, and tells ddblock. Exits if the whole tree is gone. */
@@ -197,7 +193,7 @@ static void reap(const struct keeper *keeper)
             break;
         }
         if (info.si_pid == shared->command && !ended && info.si_status == EXIT_SIGNAL + SIGINT) {
-            note_ignored_signals(shared);
+            shared->ignored = ignored_signals(shared->tree.command);
         }
         shared->tree.reaped++;
         child = waitpid(info.si_pid, &status, WNOHANG | WUNTRACED | WCONTINUED);

@@ -28,10 +28,9 @@ struct shared {
     atomic_int change; /* as in struct rules_event; ddblock resets it */
     atomic_int lapse;  /* an enum keeper_lapse; ddblock resets it */
     atomic_int wait_status;
-    atomic_bool ignored_ttou;    /* the command exited with 130, and ignored SIGTTOU */
-    atomic_bool was_interactive; /* it also ignored what an interactive shell does */
-    atomic_bool ended;           /* the command has ended, and wait_status is valid */
-    atomic_bool froze;           /* the keeper has begun to freeze the tree at least once */
+    atomic_int ignored; /* as in struct rules_event */
+    atomic_bool ended;  /* the command has ended, and wait_status is valid */
+    atomic_bool froze;  /* the keeper has begun to freeze the tree at least once */
 
     struct witness_notes witness_notes;
     struct tree tree;

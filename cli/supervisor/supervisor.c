@@ -62,16 +62,6 @@ static enum foreground foreground_of(const struct supervisor *supervisor)
     return terminal_is_ours(supervisor->terminal) ? FOREGROUND_DDBLOCK : FOREGROUND_OTHER;
 }
 
-/* True if the command, which has exited with 130, would have had its SIGINT to itself even without
- * a lock, in a process group of its own. Here it always has such a group, so we recognise these
- * commands by the signals that they ignore. Both kinds ignore SIGTTOU. An interactive shell takes
- * the terminal. timeout(1) signals its own group (coreutils, src/timeout.c), but leaves the
- * terminal and so ^C to its caller. */
-static bool command_keeps_sigint(const struct shared *shared)
-{
-    return shared->ignored_ttou && (shared->was_interactive || !shared->witness_notes.ctrl_c);
-}
-
 static void ask_witness(struct supervisor *supervisor)
 {
     struct witness *witness = &supervisor->witness;
@@ -81,10 +71,11 @@ static void ask_witness(struct supervisor *supervisor)
         event->group_interrupted = witness_last_saw(witness, SIGINT) != 0;
         supervisor->child.shared->tree.daemons.from_terminal =
             witness_last_saw(witness, event->end_signal != 0 ? event->end_signal : SIGINT);
-        if (supervisor->child.shared->ignored_ttou) {
-            witness_await_note(witness, SIGINT); /* for command_keeps_sigint */
+        if (rules_need_sigint_sender(event)) {
+            witness_await_note(witness, SIGINT);
         }
         witness_end(witness);
+        event->sigint_from_terminal = witness->notes->ctrl_c;
     } else if (event->change == SIGCONT) {
         witness_continue(witness); /* SIGCONT may have gone to the command alone */
     }
@@ -103,6 +94,7 @@ static void observe(struct supervisor *supervisor)
     event->ended = shared->ended;
     event->end_signal = event->ended ? child_end_signal(child) : 0;
     event->status = event->ended ? child_status(child) : 0;
+    event->ignored = event->ended ? shared->ignored : 0;
     event->gone = event->gone || (event->ended && shared->tree.gone);
     event->group_lives = shared->tree.group != 0;
     event->signal = events_take(supervisor->events);
@@ -364,7 +356,7 @@ struct run_result supervisor_run(struct supervisor *supervisor, struct keeper_op
     supervise(supervisor);
     witness_end(&supervisor->witness);
     terminal_take_back(terminal, child->pid, true);
-    if (supervisor->rules.ended_by_ctrl_c && !command_keeps_sigint(child->shared)) {
+    if (supervisor->rules.owes_ctrl_c) {
         events_owe_ctrl_c(event->end_signal == 0);
     }
     result = result_of(supervisor);

@@ -382,6 +382,47 @@ TEST(the_caller_gets_a_ctrl_c_that_has_ended_the_command)
                "200 release: stopped, 130\n");
 }
 
+/* True if the caller gets the SIGINT after which such a command has exited with 130. */
+static bool caller_gets_sigint(int ignored, bool from_terminal)
+{
+    struct world w;
+    bool gets;
+
+    START(&w, .terminal = true);
+    world_interrupt_group(at(&w, 100));
+    w.event.ignored = ignored;
+    w.event.sigint_from_terminal = from_terminal && rules_need_sigint_sender(&w.event);
+    world_exit(&w, 130);
+    gets = at(&w, 200)->rules.owes_ctrl_c;
+    world_finish(&w);
+    return gets;
+}
+
+TEST(an_interactive_shell_keeps_its_ctrl_c)
+{
+    int stops = IGNORED_TTOU | IGNORED_TSTP;
+
+    assert_false(caller_gets_sigint(stops | IGNORED_TERM, true));
+    assert_false(caller_gets_sigint(stops | IGNORED_QUIT, true));
+    assert_true(caller_gets_sigint(stops, true));
+    assert_true(caller_gets_sigint(IGNORED_TTOU | IGNORED_TERM, true));
+    assert_true(caller_gets_sigint(IGNORED_TSTP | IGNORED_TERM, true));
+}
+
+TEST(a_bash_script_in_a_command_substitution_is_not_an_interactive_shell)
+{
+    int script = IGNORED_TTOU | IGNORED_TSTP | IGNORED_TSTP_AT_START | IGNORED_QUIT;
+
+    assert_true(caller_gets_sigint(script, true));
+    assert_false(caller_gets_sigint(script | IGNORED_TERM, true));
+}
+
+TEST(timeout_keeps_its_own_sigint_but_not_a_ctrl_c)
+{
+    assert_false(caller_gets_sigint(IGNORED_TTOU, false));
+    assert_true(caller_gets_sigint(IGNORED_TTOU, true));
+}
+
 TEST(the_lock_waits_for_the_group_of_a_command_that_catches_ctrl_c_and_fails)
 {
     struct world w;

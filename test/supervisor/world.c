@@ -133,7 +133,7 @@ static bool step_ddblock(struct world *world)
     if (orders.over) {
         world->over = world->keeper_over = true;
         trace(world, false, "release:", world_outcome(world));
-        if (world->rules.ended_by_ctrl_c) {
+        if (world->rules.owes_ctrl_c) {
             trace(world, false, "INT", "caller");
         }
     } else if (orders.awaits_tree && !world->options.blind && !world_tree_is_found(world)) {

@@ -40,6 +40,15 @@ enum keeper_lapse {
 
 enum foreground { FOREGROUND_OTHER, FOREGROUND_DDBLOCK, FOREGROUND_COMMAND };
 
+/* The signals that the command ignored when it exited, as bits. */
+enum ignored_signal {
+    IGNORED_TTOU = 1 << 0,
+    IGNORED_TSTP = 1 << 1,
+    IGNORED_TERM = 1 << 2,
+    IGNORED_QUIT = 1 << 3,
+    IGNORED_TSTP_AT_START = 1 << 4, /* it had inherited SIGTSTP as ignored */
+};
+
 /* What ddblock sees at one moment. */
 struct rules_event {
     struct instant now;
@@ -61,7 +70,9 @@ struct rules_event {
     bool ended;                  /* the command has ended */
     int end_signal;              /* the signal that killed the command; 0: it exited */
     int status;                  /* the command's status, as a shell reports it */
+    int ignored;                 /* bits of enum ignored_signal; 0 unless it exited with 130 */
     bool group_interrupted;      /* the command's group got SIGINT before the command ended */
+    bool sigint_from_terminal;   /* that SIGINT was a ^C; see rules_need_sigint_sender */
     bool gone;                   /* no process of the tree is left; see orders.awaits_tree */
     struct instant timed_out_at; /* when ddblock or the keeper carried out ORDER_TIME_OUT */
 
@@ -109,7 +120,7 @@ struct rules {
     struct instant ending_since; /* when the tree was first asked or expected to end */
     struct instant grace_ends;   /* when SIGKILL follows a crash, failure or repeated signal */
     bool told_waiting;
-    bool ended_by_ctrl_c; /* ^C ended the command, but did not reach ddblock's caller */
+    bool owes_ctrl_c; /* ^C ended the command, and must be passed on to ddblock's caller */
     struct arrival {
         struct instant first_at;
         /* The latest arrival. INSTANT_NEVER if there was none, or if it was a duplicate. */
@@ -135,6 +146,9 @@ void rules_init(struct rules *rules, const struct rules_config *config);
 
 /* True if the next step needs event.can_freeze, which is expensive to find out. */
 bool rules_would_freeze(const struct rules *rules, const struct rules_event *event);
+
+/* True if the next step needs event.sigint_from_terminal, which may take a moment to find out. */
+bool rules_need_sigint_sender(const struct rules_event *event);
 
 /* Call it whenever something has happened, and at orders.wake_at. When orders.over is set, the lock
  * may be released. */

@@ -166,6 +166,37 @@ static bool had_ctrl_c(const struct rules_context *context)
            instant_is_never(context->rules->arrivals[SIGINT].first_at);
 }
 
+static bool has_ignored(const struct rules_event *event, int bit)
+{
+    return (event->ignored & bit) != 0;
+}
+
+/* An interactive shell ignores SIGTSTP, and also SIGTERM and SIGQUIT unless it has a trap for them.
+ * But inside $(…) at a prompt, every command inherits SIGTSTP as ignored, and bash always ignores
+ * SIGQUIT. There, only SIGTERM tells a shell from a script (bash(1), "Signals"). */
+static bool was_interactive_shell(const struct rules_event *event)
+{
+    return has_ignored(event, IGNORED_TSTP) &&
+           (has_ignored(event, IGNORED_TERM) ||
+            (!has_ignored(event, IGNORED_TSTP_AT_START) && has_ignored(event, IGNORED_QUIT)));
+}
+
+/* True if the command, which has exited with 130, would have had its SIGINT to itself even without
+ * a lock, in a process group of its own. Here it always has such a group, so we recognise these
+ * commands by the signals that they ignore. Both kinds ignore SIGTTOU. An interactive shell takes
+ * the terminal. timeout(1) signals its own group (coreutils, src/timeout.c), but leaves the
+ * terminal and so ^C to its caller. */
+static bool command_keeps_sigint(const struct rules_event *event)
+{
+    return has_ignored(event, IGNORED_TTOU) &&
+           (was_interactive_shell(event) || !event->sigint_from_terminal);
+}
+
+bool rules_need_sigint_sender(const struct rules_event *event)
+{
+    return has_ignored(event, IGNORED_TTOU);
+}
+
 /* True if a signal from the terminal has ended the command. The other processes in its group got
  * that signal too, and may still be cleaning up. Also true for a command that catches ^C and then
  * exits, as a JVM does. But if such a command exits with 0 or leaves its group empty, it is taken
@@ -208,7 +239,7 @@ void rules_follow_end(const struct rules_context *context)
     bool unasked = signal != 0 ? signal != obeyed : !asked_to_end;
     bool obeyed_ctrl_c = had_ctrl_c(context) && event->status == EXIT_SIGNAL + SIGINT;
 
-    context->rules->ended_by_ctrl_c = obeyed_ctrl_c;
+    context->rules->owes_ctrl_c = obeyed_ctrl_c && !command_keeps_sigint(event);
     if (signal != 0 || asked_to_end || obeyed_ctrl_c) {
         rules_note_end(context->rules, RUN_INTERRUPTED);
     }
