@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # operations.bats - checks docs/operations.md and docs/monitoring.md, and has Prometheus's own tool look at the alarms
 # and the dashboard. What the events of the log look like is in test/cli/bad_night.bats.
+# runbook.bats follows the procedures.
 
 bats_require_minimum_version 1.5.0
 
@@ -35,19 +36,15 @@ any_token() {
     alike | sed 's/^token .*/token N/'
 }
 
-@test "the commands make a table, and find, judge, end and raise a lock" {
+@test "show prints what the page says" {
     use_dynamodb
-    run -0 typed '$ ddblock table create'
-    run -0 typed '$ ddblock table create' # it can be repeated
-    [ "$(ddblock run --table locks report -- sh -c 'echo $DDBLOCK_FENCING_TOKEN')" -gt 1700000000 ]
+    ddblock table create locks
     ddblock run --table locks backup -- sh -c 'touch runs; exec sleep 60' 3>&- &
     holder=$!
     in_time test -e runs
     diff <(shown | sed -n '/^\$ ddblock show/,/^last written/p' | sed 1d | any_token) \
         <(typed '$ ddblock show' | any_token)
-    run -0 typed '$ ddblock break'
-    wait "$holder" && false || [ $? -eq 76 ]
-    [ "$(shown | grep -c '^\$ ')" -eq 4 ] # the next test has the fourth
+    [ "$(shown | grep -c '^\$ ')" -eq 7 ] # the next test and runbook.bats have the others
 }
 
 @test "the list finds a held slot that show does not" {
@@ -59,7 +56,7 @@ any_token() {
     in_time test -e runs
     run -0 ddblock show --table locks deploy
     [[ $output != *held* ]]
-    run -0 typed '$ ddblock list'
+    run -0 typed '$ ddblock list --held'
     [[ $output == *deploy/2*held* ]]
 }
 
