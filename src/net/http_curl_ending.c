@@ -80,7 +80,7 @@ static void explain(struct transfer *transfer, CURLcode code, char *why, size_t 
                 : "");
     } else if (code == CURLE_PEER_FAILED_VERIFICATION) {
         (void)snprintf(
-            why, size, "certificate problem (trusted are those in %.80s%s): %s", trusted,
+            why, size, "certificate problem (checked against the CAs in %.80s%s): %s", trusted,
             bundle->path != NULL && bundle->text.size > 0 ? " and the runtime's extra ones" : "",
             text);
     } else {
@@ -156,8 +156,7 @@ void transfer_finish(struct transfer *transfer, CURLcode code)
             fail(transfer, HTTP_IN_DOUBT, DDBLOCK_UNAVAILABLE, "the reply is incomplete");
         }
     } else if (transfer->late) {
-        fail(transfer, HTTP_NOT_SENT, DDBLOCK_UNAVAILABLE,
-             "its time was over before it could be sent");
+        fail(transfer, HTTP_NOT_SENT, DDBLOCK_UNAVAILABLE, "timed out before the request was sent");
     } else if (transfer->resent) {
         fail(transfer, HTTP_IN_DOUBT, DDBLOCK_UNAVAILABLE, "the connection broke");
     } else if (transfer->too_large) {
@@ -187,7 +186,7 @@ void transfer_give_up(struct transfer *transfer)
         http_curl_sockets_doubt(&transfer->origin->sockets, transfer->route.sent_at);
         fail(transfer, HTTP_IN_DOUBT, DDBLOCK_UNAVAILABLE, "timeout");
     } else {
-        fail(transfer, HTTP_NOT_SENT, DDBLOCK_UNAVAILABLE, "there was no connection in time");
+        fail(transfer, HTTP_NOT_SENT, DDBLOCK_UNAVAILABLE, "timed out while connecting");
     }
     record(transfer, CURLE_OPERATION_TIMEDOUT);
 }

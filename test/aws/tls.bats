@@ -43,9 +43,9 @@ use_certificate() {
     make_certificate other IP:127.0.0.1 1
     use_certificate good
     run -69 ddblock run --wait 10s lock -- true # reading all that the system trusts takes time
-    [[ $output == *"certificate problem (trusted are those in /"*"self-signed certificate"* ]]
+    [[ $output == *"certificate problem (checked against the CAs in /"*"self-signed certificate"* ]]
     AWS_CA_BUNDLE=$BATS_TEST_TMPDIR/other.crt run -69 ddblock run -n lock -- true
-    [[ $output == *"certificate problem (trusted are those in $BATS_TEST_TMPDIR/other.crt"* ]]
+    [[ $output == *"certificate problem (checked against the CAs in $BATS_TEST_TMPDIR/other.crt"* ]]
     [ "$(tell_front verified)" = 0 ]
 }
 

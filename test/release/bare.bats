@@ -61,7 +61,7 @@ takes_locks() {
     local bundle
     run ! inside "$@"
     if [ "$1" = /usr/bin/node ]; then # it has its own roots, which have not signed our certificate
-        [[ $output == *"trusted are those in the runtime's list"*NODE_EXTRA_CA_CERTS* ]]
+        [[ $output == *"checked against the CAs in the runtime's list"*NODE_EXTRA_CA_CERTS* ]]
     else
         [[ $output == *"there are no CA certificates in /etc/ssl/certs/ca-certificates.crt"*SSL_CERT_FILE* ]]
     fi

@@ -265,7 +265,7 @@ TEST(a_time_that_ends_right_before_sending_is_not_sent)
     http_case_submit(&c, 1, "{}", PATIENCE_MS);
     readings_before_jump = 1;
     c.client->operations->wait(c.client, INSTANT_NEVER);
-    expect_failure(http_case_next_reply(&c), HTTP_NOT_SENT, "its time was over");
+    expect_failure(http_case_next_reply(&c), HTTP_NOT_SENT, "timed out before");
     assert_int_equal(http_server_requests(c.server), 1);
     http_case_close(&c);
 }

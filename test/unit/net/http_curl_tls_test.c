@@ -39,7 +39,7 @@ TEST(a_certificate_that_is_not_trusted)
     expect_failure(http_case_ask(&c), HTTP_NOT_SENT, c.dir.file);
     c.client->operations->destroy(c.client, false);
     http_case_open_client(&c, url, NULL);
-    expect_failure(http_case_ask(&c), HTTP_NOT_SENT, "(trusted are those in ");
+    expect_failure(http_case_ask(&c), HTTP_NOT_SENT, "(checked against the CAs in ");
     assert_int_equal(http_server_requests(c.server), 0);
     http_case_close(&c);
 }
@@ -199,7 +199,7 @@ TEST(requests_that_have_waited_too_long_get_no_connections)
         const struct http_reply *reply = c.client->operations->take_reply(c.client);
 
         assert_non_null(reply);
-        expect_failure(reply, HTTP_NOT_SENT, "there was no connection in time");
+        expect_failure(reply, HTTP_NOT_SENT, "timed out while connecting");
     }
     c.client->operations->destroy(c.client, false);
     assert_int_equal(close(server), 0);
