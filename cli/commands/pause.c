@@ -2,6 +2,7 @@
 #include <poll.h>
 #include <stdio.h>
 
+#include "base/clock.h"
 #include "base/status.h"
 #include "commands/commands.h"
 #include "conventions/owner.h"
@@ -144,6 +145,22 @@ static void warn_of_death(void *user, uint32_t slot)
               pause->slots[slot].shown);
 }
 
+static void warn_of_longer_pause(void *user, uint32_t slot, const ddblock_info *earlier)
+{
+    const struct pause *pause = user;
+    int status = exit_from_status(pause->pausing.results[slot].status);
+    int64_t now_ms = clock_wall_ms();
+    int64_t left_ms = pause_left_ms(earlier, now_ms);
+    char end[UTC_TIME_SIZE];
+    char text[PAUSE_TEXT_SIZE];
+
+    if (left_ms > pause->pausing.for_ms && (status == EXIT_DONE || status == EXIT_STORE)) {
+        say_event(MESSAGE_WARNING, "%s: this %s a longer pause, until %s. The lock was %s",
+                  pause->slots[slot].shown, status == EXIT_DONE ? "replaces" : "may have replaced",
+                  utc_time(end, now_ms + left_ms), pause_text(text, earlier, now_ms));
+    }
+}
+
 static void sleep_ms(void *user, int64_t ms)
 {
     (void)user;
@@ -193,6 +210,7 @@ static int pause_lock(void *user, const struct location *location, ddblock_store
         .reason = pause->options.acquire.data,
         .waits = show_wait,
         .found_dead = warn_of_death,
+        .found_pause = warn_of_longer_pause,
         .sleep = sleep_ms,
         .user = pause,
     };

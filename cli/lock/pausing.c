@@ -99,14 +99,19 @@ static void renew_slots(struct pass *pass, struct instant then)
     }
 }
 
-static bool has_seen_pause(ddblock_lock *lock)
+/* Reports the pause that the slot's acquisition has replaced, or has tried to replace. */
+static void note_earlier_pause(struct pausing *pausing, uint32_t slot, ddblock_lock *lock)
 {
     ddblock_info holder = {0};
+    bool found = ddblock_lock_holder(lock, &holder) == DDBLOCK_OK &&
+                 pause_classify(holder.owner, holder.lease_duration_ms,
+                                holder.acquired_time_unix_ms, clock_wall_ms())
+                         .state == PAUSE_RUNNING;
 
-    return ddblock_lock_holder(lock, &holder) == DDBLOCK_OK &&
-           pause_classify(holder.owner, holder.lease_duration_ms, holder.acquired_time_unix_ms,
-                          clock_wall_ms())
-                   .state == PAUSE_RUNNING;
+    pausing->was_paused[slot] = found && pausing->results[slot].status != DDBLOCK_OK;
+    if (found && pausing->found_pause != NULL) {
+        pausing->found_pause(pausing->user, slot, &holder);
+    }
 }
 
 /* Waits for one slot, and keeps the others paused meanwhile. */
@@ -125,7 +130,7 @@ static void wait_for_slot(struct pass *pass, uint32_t slot)
         renew_slots(pass, instant_add(clock_now(), duration_from_ms(pausing->for_ms * 2 / 3)));
     }
     pausing->waits(pausing->user, slot, NULL);
-    pausing->was_paused[slot] = has_seen_pause(lock);
+    note_earlier_pause(pausing, slot, lock);
     if (result->status != DDBLOCK_OK) {
         (void)ddblock_release(lock, NULL);
         pass->slots[slot] = NULL;

@@ -23,6 +23,9 @@ struct pausing {
     /* Called if the slot was taken over from a dead holder. Later holders will not learn of that
      * death. */
     void (*found_dead)(void *user, uint32_t slot);
+    /* Called if the slot was already paused, once results[slot] says whether that pause was
+     * replaced. May be NULL. */
+    void (*found_pause)(void *user, uint32_t slot, const ddblock_info *earlier);
     void (*sleep)(void *user, int64_t ms);
     void *user;
 

@@ -270,6 +270,16 @@ run_is_reported() {
     [[ $output == *paused* ]]
 }
 
+@test "a shorter pause whose reply is lost still names the longer one" {
+    ddblock pause --create --for 3d --reason incident "$LOCK"
+    proxy on UpdateItem 1 swallow-reply match :seen
+    run -0 ddblock pause --for 2h --wait 1m --reason repair "$LOCK"
+    [[ $output == *'this replaces a longer pause'*': incident'* ]]
+    proxy on UpdateItem 1+ swallow-reply match :seen
+    run -69 ddblock pause --for 1h --wait 0 "$LOCK"
+    [[ $output == *'this may have replaced a longer pause'*': repair'* ]]
+}
+
 @test "an extension that only gets errors says that the earlier pause holds" {
     ddblock pause --create --for 1h "$LOCK"
     proxy on UpdateItem 1+ refuse 500

@@ -37,6 +37,21 @@ end_unobserved() {
     [[ $output != *"taken over from"* ]]
 }
 
+shorten() {
+    local end
+    ddblock pause --create --for 3d --limit 2 --reason $'in\033cident' long
+    end=$(ddblock show long/2 | grep -o 'until [^,]*')
+    run -0 --separate-stderr ddblock pause --for 1h --limit 2 long
+    [ "${#lines[@]}" -eq 2 ]
+    # shellcheck disable=SC2154 # set by run
+    [[ $stderr == *'"long": this replaces'*'"long/2": this replaces a longer pause, '"$end"*' by '*@*': in\x1Bcident'* ]]
+    run -0 ddblock pause --for 1h --limit 2 long
+    [[ $output != *replace* ]]
+    ddblock resume --limit 2 long
+    run -0 ddblock pause --for 1m --limit 2 long
+    [[ $output != *replace* ]]
+}
+
 is_listed_as() {
     ddblock list | grep -q "^$LOCK  *$1 "
 }
@@ -44,6 +59,7 @@ is_listed_as() {
 @test "in a file: refused with the reason, paused again, resumed" {
     pause_and_resume
     end_unobserved
+    shorten
 }
 
 @test "a pause that takes over from a dead holder says so" {
@@ -62,6 +78,7 @@ is_listed_as() {
     ddblock run "$LOCK" -- true
     pause_and_resume
     end_unobserved
+    shorten
 }
 
 @test "a running job finishes first, and resume leaves it alone" {

@@ -228,13 +228,16 @@ static bool is_to_be_told(struct lock_task *task, const struct effects *effects)
 }
 
 /* Publishes the token and the origin of a lock that was just acquired. The earlier holder is kept
- * only if the lock was taken over from it. With the mutex held. */
+ * only if the lock was taken over from it, or if one pause has replaced another, which the tool
+ * reports. With the mutex held. */
 static void keep_acquisition(struct lock_task *task)
 {
     atomic_store_explicit(&task->view.token, task->machine.token, memory_order_release);
     task->origin = task->machine.origin;
     if (task->origin == DDBLOCK_ORIGIN_TAKEN_OVER) {
         task->previous = task->holder;
+    } else if (task->machine.config.is_pause && task->machine.seen_is_pause) {
+        return;
     } else {
         free(task->holder);
     }
