@@ -225,6 +225,11 @@ static ddblock_status list_stale(struct list *list, ddblock_store *store, ddbloc
             unknown == 1 ? "lock was" : "locks were",
             unknown == 1 ? "its lease is" : "their leases are");
     }
+    if (listing.closed_count > 0) {
+        say("--stale cannot judge %zu fail-closed %s, because such locks have no heartbeats; "
+            "--held lists them",
+            listing.closed_count, listing.closed_count == 1 ? "lock" : "locks");
+    }
     listing_finish(&listing);
     return status;
 }

@@ -176,10 +176,7 @@ static bool is_wanted(const struct listing_filter *filter, const ddblock_info *i
     if (info_is_pause(info)) {
         return !filter->expiring && (!filter->held || pause_left_ms(info, clock_wall_ms()) > 0);
     }
-    if (filter->expiring) {
-        return info->kind == DDBLOCK_ITEM_FAIL_OPEN;
-    }
-    return !filter->held || info_is_held(info);
+    return !(filter->held || filter->expiring) || info_is_held(info);
 }
 
 static int compare_locks(const void *a, const void *b)
@@ -221,8 +218,13 @@ ddblock_status listing_read_part(struct listing *listing, ddblock_list *list,
 
         status = ddblock_list_next(list, &entry, error);
         more = entry != NULL;
-        if (status == DDBLOCK_OK && more &&
-            is_wanted(filter, &entry->info, ddblock_list_job(list))) {
+        if (status != DDBLOCK_OK || !more ||
+            !is_wanted(filter, &entry->info, ddblock_list_job(list))) {
+            continue;
+        }
+        if (filter->expiring && entry->info.kind == DDBLOCK_ITEM_FAIL_CLOSED) {
+            listing->closed_count++;
+        } else {
             status = listing_add_job(listing, &entry->id, &entry->info, ddblock_list_job(list),
                                      scheduled_listed(list), error);
         }

@@ -35,6 +35,7 @@ struct listing {
     struct listed *locks;
     size_t count;
     size_t capacity;
+    size_t closed_count; /* how many fail-closed locks the filter "expiring" has left out */
 };
 
 /* Which locks are wanted. */

@@ -64,6 +64,15 @@ json() {
     [[ $stderr == *"2 locks were not watched"* ]]
 }
 
+@test "list --stale: says that it cannot judge a fail-closed lock" {
+    start_holder --fail-closed
+    run -0 --separate-stderr ddblock list --stale --json
+    [ -z "$output" ]
+    [[ $stderr == *"cannot judge 1 fail-closed lock,"* ]]
+    run -0 ddblock list --stale --prefix other
+    [ -z "$output" ]
+}
+
 @test "--json: any name gives valid JSON, and comes back unchanged" {
     local name
     for name in 'it"s\' $'two\nlines\t' "Schlüssel 🔒" $'\033[2J' "$(printf '"%.0s' {1..1024})"; do
