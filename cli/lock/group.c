@@ -21,6 +21,22 @@ static bool is_named_before(const struct location *locations, size_t index)
     return false;
 }
 
+/* Warns if a name from --also has replaced a sort key value from the environment or the
+ * configuration. As the argument of "run", that name would be the partition key instead. */
+static void warn_of_replaced_sort(const struct location *other)
+{
+    enum options_source source = options_source("sort");
+    char name[ESCAPED_SIZE];
+
+    if (other->sort_value != NULL && source != OPTIONS_FROM_LINE) {
+        say_event(MESSAGE_WARNING,
+                  "--also replaces the sort value from %s, so it takes %s, not the lock of "
+                  "\"run %s\". If that is intended, give --sort on the command line",
+                  source == OPTIONS_FROM_FILE ? "the configuration" : "DDBLOCK_SORT", other->shown,
+                  escape_string(name, sizeof(name), other->sort_value));
+    }
+}
+
 bool lock_group_init(struct lock_group *group, struct location *locations, size_t count,
                      struct lock_options *lock_options, int *ret_status)
 {
@@ -37,6 +53,9 @@ bool lock_group_init(struct lock_group *group, struct location *locations, size_
             say("--also: %s is named twice", locations[i].shown);
             *ret_status = EXIT_USAGE;
             return false;
+        }
+        if (i > 0) {
+            warn_of_replaced_sort(&locations[i]);
         }
     }
     return true;

@@ -26,6 +26,19 @@ teardown() {
     [ "$output" = none ]
 }
 
+@test "a sort value that is not on the command line gets a warning" {
+    printf 'sort-key = SK\nsort = LOCK\n' >"$BATS_TEST_TMPDIR/config"
+    local -x DDBLOCK_CONFIG=$BATS_TEST_TMPDIR/config
+    run -0 ddblock run --quiet --also a b -- true
+    [[ $output == *'from the configuration, so it takes "b" ("a"), not the lock of "run a"'* ]]
+    DDBLOCK_SORT=x run -0 ddblock run --json-log --also a b -- true
+    [[ ${lines[0]} == '{'*'"warning"'*'from DDBLOCK_SORT'* ]]
+    run -0 ddblock run --sort LOCK --also a b -- true
+    [[ $output != *--also* ]]
+    run -0 ddblock run b -- true
+    [[ $output != *--also* ]]
+}
+
 @test "each event names its lock" {
     run -0 ddblock run --json-log --also a b -- true
     echo "$output"
