@@ -26,10 +26,11 @@ void lock_json_print_with_job(FILE *stream, const ddblock_id *id, const ddblock_
 #define LOCK_JSON_HELP                                                                             \
     "JSON: lock, key_type, sort and sort_key_type (if there is a sort key), state\n"               \
     "(held, stale, fail-closed, free, no lock), owner, token, lease_ms,\n"                         \
-    "written_unix_ms, stale, begun_unix_ms, done_unix_ms and done_slot (with\n"                    \
-    "--schedule, --once-per or --slot), stopped_pid (show only: the holder of a lock\n"            \
-    "in a file, if it is stopped), waiters (with --fair), data (data_base64 if it is\n"            \
-    "not UTF-8), pause (until_unix_ms, by, reason) and defect. Members without a\n"                \
-    "value are left out. Binary keys are base64, as on the command line.\n"
+    "written_unix_ms, held_since_unix_ms, stale, begun_unix_ms, done_unix_ms and\n"                \
+    "done_slot (with --schedule, --once-per or --slot), stopped_pid (show only: the\n"             \
+    "holder of a lock in a file, if it is stopped), waiters (with --fair), data\n"                 \
+    "(data_base64 if it is not UTF-8), pause (until_unix_ms, by, reason) and defect.\n"            \
+    "Members without a value are left out. Binary keys are base64, as on the command\n"            \
+    "line.\n"
 
 #endif

@@ -815,6 +815,19 @@ inline std::string reason_of(const ddblock_info &info)
     return detail::text_of(info.data, info.reason_size);
 }
 
+/* Returns when the holder acquired the lock, if that is known. See ddblock_info_held_since. The
+ * unit is the millisecond, because another machine's time may not fit in the clock's own unit. */
+inline std::optional<std::chrono::time_point<std::chrono::system_clock, std::chrono::milliseconds>>
+held_since(const ddblock_info &info) noexcept
+{
+    const std::chrono::milliseconds since(ddblock_info_held_since(&info));
+
+    if (since.count() < 0) {
+        return std::nullopt;
+    }
+    return std::chrono::time_point<std::chrono::system_clock, std::chrono::milliseconds>(since);
+}
+
 /* An element of store::list(). */
 struct listed_lock {
     ddblock::id id;

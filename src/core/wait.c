@@ -384,8 +384,8 @@ void wait_item(const struct step *step, const struct record *record)
     } else if (record->kind != RECORD_ABSENT && (record->kind == RECORD_FAIL_CLOSED) != closed) {
         acquire_give_up(step, DDBLOCK_WRONG_KIND);
     } else if (own != NULL && !free) {
-        /* Guids are random, so only we can have written this one: an earlier write of ours was
-         * applied. */
+        /* Guids begin with random bytes, so only we can have written this one: an earlier write of
+         * ours was applied. */
         acquire_written(step, own, record->token);
     } else if (once_is_done(&machine->params.run, &record->runs, step->event->wall_ms)) {
         acquire_give_up(step, DDBLOCK_DONE); /* whether somebody holds the lock or not */

@@ -160,9 +160,13 @@ void a_follower_knows_the_leader()
         follower.clear_fd();
     }
     EXPECT(ddblock::data_of(*follower.holder()) == "address");
+    auto since = ddblock::held_since(*follower.holder());
+    EXPECT(since && std::chrono::abs(std::chrono::system_clock::now() - *since) < 600s);
     follower.acquire_wait(ddblock::forever);
     EXPECT(follower.origin() == DDBLOCK_ORIGIN_TAKEN_OVER);
     EXPECT(std::string(follower.taken_from()->owner) == "dead");
+    EXPECT(ddblock::held_since(*follower.taken_from()) == since);
+    EXPECT(ddblock::held_since(store.show("a")) > since);
 
     ddblock::lock empty;
     EXPECT(empty.fd() == -1 && !empty.holder() && empty.origin() == DDBLOCK_ORIGIN_NONE);
@@ -459,6 +463,7 @@ void a_pause_has_a_reason_and_no_data()
         store.show("b");
     }
     EXPECT(ddblock::reason_of(info) == "repair" && ddblock::data_of(info).empty());
+    EXPECT(!ddblock::held_since(info));
 }
 
 void setters_reach_their_fields()

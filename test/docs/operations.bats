@@ -42,7 +42,7 @@ any_token() {
     ddblock run --table locks backup -- sh -c 'touch runs; exec sleep 60' 3>&- &
     holder=$!
     in_time test -e runs
-    diff <(shown | sed -n '/^\$ ddblock show/,/^last written/p' | sed 1d | any_token) \
+    diff <(shown | sed -n '/^\$ ddblock show/,/^held since/p' | sed 1d | any_token) \
         <(typed '$ ddblock show' | any_token)
     [ "$(shown | grep -c '^\$ ')" -eq 7 ] # the next test and runbook.bats have the others
 }

@@ -34,6 +34,8 @@ async function playData(where, lock)
     const other = sides.theirs(where, lock, "npm", THEIRS);
     assert.equal(await other.held, 2);
     assert.equal((await shown(where, lock)).status, 75); /* held, but not by us */
+    const { out } = await sides.tool(where, ["show", "--json", "--table", where.table, lock.text]);
+    assert.equal(JSON.parse(out).held_since_unix_ms, undefined);
     await other.release();
     assert.equal((await sides.readItem(where, lock)).data, undefined);
 }

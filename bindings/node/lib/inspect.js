@@ -2,6 +2,7 @@
 "use strict";
 
 const { errorOf, needsLibrary } = require("./errors.js");
+const { infoOf } = require("./item.js");
 const { idOf, keyOf } = require("./library.js");
 const { checkNames } = require("./options.js");
 const requests = require("./requests.js");
@@ -38,31 +39,6 @@ async function inTurn(action)
             underWay--;
         }
     }
-}
-
-/* The owner of a pause begins with this text (docs/protocol.md, "Pauses"). */
-const PAUSE_PREFIX = "ddblock-pause:";
-
-/* Describes an item that the program's own client has read, in the same way as the addon. */
-function infoOf(item)
-{
-    const { owner = "", guid, data, dataToken, fencingToken, leaseDurationMs, lockAcquiredTimeUnixMs } = item;
-    const held = guid !== undefined && !(leaseDurationMs <= requests.RELEASED_LEASE_MS);
-    const text = held && data !== undefined && dataToken === fencingToken ? Buffer.from(data).toString() : undefined;
-    const isPause = String(owner).startsWith(PAUSE_PREFIX);
-
-    return {
-        owner,
-        data: isPause ? undefined : text, /* Programs could mistake a pause's reason for a leader's address. */
-        reason: isPause ? text : undefined,
-        held,
-        fencingToken,
-        leaseDurationMs: held ? leaseDurationMs : undefined,
-        writtenUnixMs: lockAcquiredTimeUnixMs,
-        begunUnixMs: item.begunUnixMs,
-        doneUnixMs: item.doneUnixMs,
-        doneSlot: item.doneSlot
-    };
 }
 
 /* Maps each info object that the program has received to the version of the item that it describes. The version

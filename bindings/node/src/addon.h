@@ -151,7 +151,7 @@ napi_value inspection_create_table(napi_env env, napi_callback_info info);
 /* Returns a LockInfo of index.d.ts. */
 napi_value show_info(napi_env env, const ddblock_info *info, const ddblock_job *job);
 bool show_is_held(const ddblock_info *info);
-/* Returns {owner, data}, without data if the holder has none. */
+/* Returns a Holder of index.d.ts. */
 napi_value show_holder(napi_env env, const ddblock_info *info);
 
 napi_value lock_acquire(napi_env env, napi_callback_info info);

@@ -17,6 +17,17 @@ static void set_text(napi_env env, napi_value object, const char *name, const ch
     }
 }
 
+/* The property is not enumerable, because programs compare holders with objects like {owner}. */
+static void set_held_since(napi_env env, napi_value holder, const ddblock_info *info)
+{
+    napi_property_descriptor property = {.utf8name = "heldSinceUnixMs", .attributes = napi_default};
+    int64_t unix_ms = ddblock_info_held_since(info);
+
+    if (unix_ms >= 0 && napi_create_int64(env, unix_ms, &property.value) == napi_ok) {
+        (void)napi_define_properties(env, holder, 1, &property);
+    }
+}
+
 napi_value show_holder(napi_env env, const ddblock_info *info)
 {
     napi_value holder = NULL;
@@ -25,6 +36,7 @@ napi_value show_holder(napi_env env, const ddblock_info *info)
         (void)napi_set_named_property(env, holder, "owner", values_text(env, info->owner));
     }
     set_text(env, holder, "data", info->data, info->data_size);
+    set_held_since(env, holder, info);
     return holder;
 }
 

@@ -65,6 +65,31 @@ for (const [name, dynamodb] of Object.entries({
     });
 }
 
+test("with and without the addon, a holder has the time of its acquisition if the library wrote it", async () =>
+{
+    const id = { id: "since", sort: 0 };
+    const config = { ...TABLE, dynamodb: new sdk3.DynamoDB(PLACE), leaseDurationMs: 60000 };
+    const readers = [new full.FailOpen(config), new bare.FailOpen(config)];
+    const shown = () => Promise.all(readers.map(async reader => (await reader.showLock(id)).heldSinceUnixMs));
+    const expectNone = async () => assert.deepStrictEqual(await shown(), [undefined, undefined]);
+    const before = Date.now();
+
+    await new full.FailOpen(config).withLock(id, async () =>
+    {
+        const [{ heldSinceUnixMs: since }] = await readers[0].listLocks({ partition: id.id });
+
+        assert(since >= before && since <= Date.now());
+        assert.deepStrictEqual(await shown(), [since, since]);
+        for (const reader of readers)
+        {
+            await assert.rejects(reader.acquireLock(id, { waitMs: 0 }), ({ holder }) => holder.heldSinceUnixMs === since);
+        }
+    });
+    await expectNone();
+    await readers[1].withLock(id, expectNone);
+    await new full.FailOpen({ ...config, owner: "ddblock-pause:me" }).withLock(id, expectNone);
+});
+
 test("a call with waitMs outwaits a dead holder, and names a live one", async () =>
 {
     const id = { id: "dead", sort: 0 };

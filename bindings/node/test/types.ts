@@ -46,7 +46,7 @@ async function work(): Promise<void>
     await (await open.acquireLock("a", { oncePerMs: 1000, atMostOnce: true })).releaseDone();
     const precise = await open.acquireLock("a", { data: "http://10.0.0.5" });
     precise.setData("");
-    precise.on("lost", error => console.log(error.holder?.data?.length, error.id));
+    precise.on("lost", error => console.log(error.holder?.data?.length, error.holder?.heldSinceUnixMs?.toFixed(), error.id));
     const [first] = await open.acquireLocks(["a", { id: "b" }],
         { waitMs: 1000, limit: 2, exclusive: true, fair: false });
     await first?.release();

@@ -100,6 +100,10 @@ class LockInfo:
         """The holder's lease, in seconds."""
         self.written: datetime | None = _instant(info.acquired_time_unix_ms)
         """When the lock was last written, by the clock of the machine that wrote it."""
+        self.held_since: datetime | None = _instant(native.lib.ddblock_info_held_since(info))
+        """When the holder acquired the lock, by its own clock, so use it only for display. It is
+        None if the lock is free or paused, or the holder did not record the time.
+        """
         self.data: bytes | None = ctypes.string_at(info.data, info.data_size) or None
         """The data that the holder has published, if any."""
         reason = ctypes.string_at(info.data, info.reason_size)

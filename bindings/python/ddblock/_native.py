@@ -331,6 +331,7 @@ FUNCTIONS: dict[str, tuple[Any, ...]] = {
     "ddblock_lock_fence": (c_int, _OBJECT, POINTER(POINTER(Fence)), _ERROR),
     "ddblock_fence_free": (None, POINTER(Fence)),
     "ddblock_show_job": (c_int, _OBJECT, _ID, _INFO, POINTER(Job), _ERROR),
+    "ddblock_info_held_since": (c_int64, _INFO),
     "ddblock_list_job": (POINTER(Job), _OBJECT),
     "ddblock_lock_set_result": (c_int, _OBJECT, c_int, c_int, _ERROR),
     "ddblock_break": (c_int, _OBJECT, _ID, _INFO, _ERROR),

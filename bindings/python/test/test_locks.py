@@ -272,6 +272,19 @@ def test_a_pause_has_a_reason_and_no_data(locks: Store, table: str) -> None:
         assert (info.reason, info.data) == ("moving", None)
 
 
+def test_a_holder_is_described_with_the_time_of_its_acquisition(table: str) -> None:
+    with ddblock.dynamodb(table) as locks, ddblock.dynamodb(table) as others:
+        before = datetime.now(timezone.utc) - timedelta(milliseconds=1)
+        with locks.lock("a"):
+            since = others.show("a").held_since
+            assert before <= since <= datetime.now(timezone.utc)
+            assert [info.held_since for info in others.list()] == [since]
+            with pytest.raises(ddblock.Error) as raised:
+                others.lock("a", timeout=0).acquire()
+            assert raised.value.holder.held_since == since
+        assert others.show("a").held_since is None
+
+
 def test_ensure_sends_a_heartbeat(table: str) -> None:
     with ddblock.dynamodb(table, lease=600, heartbeat=0) as locks, locks.lock("a") as held:
         written = locks.show("a").written

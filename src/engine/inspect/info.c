@@ -126,6 +126,16 @@ bool info_version(const ddblock_info *info, struct foreign_guid *ret_guid)
     return true;
 }
 
+/* A release keeps the guid, and with it the stamp. A pause looks held even after its end. */
+int64_t info_held_since(const ddblock_info *info)
+{
+    bool held = info->kind == DDBLOCK_ITEM_FAIL_CLOSED ||
+                (info->kind == DDBLOCK_ITEM_FAIL_OPEN && !owner_is_pause(info->owner));
+    struct foreign_guid guid = {0};
+
+    return held && info_version(info, &guid) ? foreign_guid_stamp(&guid) : -1;
+}
+
 /* A waiter may take a lock over if its version (guid and token) has not changed for a whole lease
  * (docs/protocol.md, "Time"). A holder's lease counts from when it first sent a guid, so if two
  * reads return the same version, the lease was not extended between them. A lock in a file whose

@@ -225,7 +225,7 @@ static bool is_locked(const struct file_life *life, size_t index)
 }
 
 /* The entry is written before the commit, which may fail. So the row can have the guid from before
- * the renewal or the new one, and the entry stores the beginning of both. Guids are random, so
+ * the renewal or the new one, and the entry stores the beginning of both. Those are random, so
  * another holder's never matches. */
 static bool has_guid_prefix(const struct life_entry *entry, const struct record *record)
 {

@@ -1,0 +1,60 @@
+/* item.js - describes an item that the program's own client has read, in the same way as the addon. */
+"use strict";
+
+const requests = require("./requests.js");
+
+/* The owner of a pause begins with this text (docs/protocol.md, "Pauses"). */
+const PAUSE_PREFIX = "ddblock-pause:";
+
+/* A guid may end with this tag and the time of the acquisition (docs/protocol.md). */
+const STAMP = { tag: "held-since", tagAt: 48, timeAt: 58, end: 64 };
+
+function isHeld({ guid, leaseDurationMs })
+{
+    return guid !== undefined && !(leaseDurationMs <= requests.RELEASED_LEASE_MS);
+}
+
+function isPause({ owner })
+{
+    return String(owner).startsWith(PAUSE_PREFIX);
+}
+
+/* Returns the time in a guid, or 0 if it has none. */
+function stampOf(guid)
+{
+    const bytes = Buffer.from(guid instanceof Uint8Array ? guid : []);
+
+    return bytes.length === STAMP.end && bytes.toString("latin1", STAMP.tagAt, STAMP.timeAt) === STAMP.tag
+        ? bytes.readUIntBE(STAMP.timeAt, STAMP.end - STAMP.timeAt) : 0;
+}
+
+/* Returns a Holder of index.d.ts, without data. */
+function holderOf(item)
+{
+    const holder = { owner: item.owner ?? "" };
+    const value = isHeld(item) && !isPause(item) ? stampOf(item.guid) : 0;
+
+    return value > 0 ? Object.defineProperty(holder, "heldSinceUnixMs", { value }) : holder;
+}
+
+/* Returns a LockInfo of index.d.ts. */
+function infoOf(item)
+{
+    const { data, dataToken, fencingToken, leaseDurationMs, lockAcquiredTimeUnixMs } = item;
+    const held = isHeld(item);
+    const text = held && data !== undefined && dataToken === fencingToken ? Buffer.from(data).toString() : undefined;
+
+    return Object.assign(holderOf(item), {
+        data: isPause(item) ? undefined : text, /* Programs could mistake a pause's reason for a leader's address. */
+        reason: isPause(item) ? text : undefined,
+        held,
+        fencingToken,
+        leaseDurationMs: held ? leaseDurationMs : undefined,
+        writtenUnixMs: lockAcquiredTimeUnixMs,
+        begunUnixMs: item.begunUnixMs,
+        doneUnixMs: item.doneUnixMs,
+        doneSlot: item.doneSlot
+    });
+}
+
+module.exports = { holderOf, infoOf };
