@@ -9,9 +9,11 @@ const PAUSE_PREFIX = "ddblock-pause:";
 /* A guid may end with this tag and the time of the acquisition (docs/protocol.md). */
 const STAMP = { tag: "held-since", tagAt: 48, timeAt: 58, end: 64 };
 
-function isHeld({ guid, leaseDurationMs })
+function isHeld({ guid, owner, fencingToken, leaseDurationMs })
 {
-    return guid !== undefined && !(leaseDurationMs <= requests.RELEASED_LEASE_MS);
+    const isLock = guid !== undefined && (fencingToken !== undefined || owner !== undefined);
+
+    return isLock && !(leaseDurationMs <= requests.RELEASED_LEASE_MS);
 }
 
 function isPause({ owner })

@@ -149,6 +149,9 @@ test("a lock is shown as by the library", async () =>
         .acquireLock("leads for ever");
     assert((await shown("leads for ever")).held);
     await closed.release();
+    await real.put({ TableName: "locks", Item: { id: "no owner", guid: "a-17" } }).promise();
+    assert(!(await client.showLock("no owner")).held);
+    assert(!(await library.showLock("no owner")).held);
     const failing = { get: (_, callback) => callback(boom), put() {}, delete() {} };
     await assert.rejects(open({}, failing).showLock("leader"), boom);
     await client.close();
