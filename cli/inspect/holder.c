@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "conventions/liveness.h"
 
 char *holder_text(char *target, size_t size, const ddblock_info *holder)
 {
@@ -31,8 +32,10 @@ char *queue_text(char target[QUEUE_TEXT_SIZE], int count)
 
 const char *guard_text(const ddblock_info *holder, int64_t unseen_ms)
 {
-    return holder->guarded != 0 && clock_wall_ms() - unseen_ms - holder->acquired_time_unix_ms >
-                                       holder->lease_duration_ms
+    enum liveness liveness = liveness_exceeded(
+        holder->acquired_time_unix_ms, holder->lease_duration_ms, clock_wall_ms() - unseen_ms);
+
+    return holder->guarded != 0 && liveness != LIVENESS_ALIVE
                ? "it no longer renews the lock, but a process that it started is still running"
                : "";
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "conventions/bounds.h"
+#include "conventions/liveness.h"
 #include "inspect/paused.h"
 #include "output/exit.h"
 #include "values/duration.h"
@@ -109,8 +110,7 @@ bool holder_looks_dead(const ddblock_info *info, const ddblock_job *job, int64_t
         written_ms <= run->started_unix_ms + (run->took_ms > 0 ? run->took_ms : 0)) {
         return true;
     }
-    /* Allow two leases without a write, as the library does before it says that a run has died. */
-    return now_unix_ms - written_ms > 2 * info->lease_duration_ms;
+    return liveness_exceeded(written_ms, info->lease_duration_ms, now_unix_ms) == LIVENESS_DEAD;
 }
 
 const char *job_period_text(char target[RUN_TEXT_SIZE], int64_t ms)

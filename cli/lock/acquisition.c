@@ -114,10 +114,9 @@ static void warn_if_unanswered(struct wait *wait, const struct acquisition *acqu
 static int64_t save_sightings(struct wait *wait, const struct acquisition *current)
 {
     int64_t waited_ms = waiting_ms(&wait->waiting);
-    char dead[DEAD_TEXT_SIZE];
 
     if (!scheduled_awaits_take_over(current->lock) &&
-        waiting_dead_text(dead, sizeof(dead), current->lock, "")[0] == '\0') {
+        !waiting_suspicion(current->lock).looks_dead) {
         return INT64_MAX;
     }
     if (waited_ms >= wait->save_ms) {

@@ -69,8 +69,7 @@ static int report_holder(const struct acquisition *acquisition, const ddblock_er
     char dead[DEAD_TEXT_SIZE];
     char pause[PAUSE_TEXT_SIZE];
     ddblock_info holder = {0};
-    bool looks_dead = waiting_dead_text(dead, sizeof(dead), acquisition->lock,
-                                        "a run can take it over")[0] != '\0';
+    struct suspicion suspicion = waiting_suspicion(acquisition->lock);
 
     if (ddblock_lock_holder(acquisition->lock, &holder) == DDBLOCK_OK && info_is_pause(&holder)) {
         /* A scheduled job is quiet about an ordinary holder, but a pause gets a warning, which cron
@@ -79,7 +78,8 @@ static int report_holder(const struct acquisition *acquisition, const ddblock_er
                                                                     : MESSAGE_NOT_ACQUIRED,
                   "%s is %s", acquisition->location->shown,
                   pause_text(pause, &holder, clock_wall_ms()));
-    } else if (looks_dead) {
+    } else if (suspicion.looks_dead) {
+        (void)waiting_dead_text(dead, sizeof(dead), suspicion, "a run can take it over");
         report_dead_holder(acquisition, &holder, error->message, dead);
     } else if (!scheduled_report_busy(acquisition, &holder, error->message)) {
         say_event(MESSAGE_NOT_ACQUIRED, "%s: %s", acquisition->location->shown, error->message);

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "conventions/liveness.h"
 #include "ddblock_scheduled.h"
 #include "inspect/holder.h"
 #include "inspect/paused.h"
@@ -147,33 +148,39 @@ static void note_holder(struct waiting *waiting, ddblock_lock *lock)
     }
 }
 
-char *waiting_dead_text(char *target, size_t size, ddblock_lock *lock, const char *then)
+struct suspicion waiting_suspicion(ddblock_lock *lock)
 {
+    struct suspicion suspicion = {.take_over_ms = ddblock_lock_take_over_ms(lock)};
+    int64_t unseen_ms = ddblock_lock_holder_age_ms(lock);
     ddblock_info holder = {0};
+
+    if (suspicion.take_over_ms < 0 || ddblock_lock_holder(lock, &holder) != DDBLOCK_OK) {
+        return suspicion;
+    }
+    if (suspicion.take_over_ms > 0 && scheduled_saw_renewal(lock)) {
+        return suspicion; /* that was less than a lease ago, whatever the holder's clock says */
+    }
+    suspicion.renewed_unix_ms = holder.acquired_time_unix_ms;
+    suspicion.looks_dead = suspicion.renewed_unix_ms == 0 ||
+                           liveness_exceeded(suspicion.renewed_unix_ms, holder.lease_duration_ms,
+                                             clock_wall_ms() - unseen_ms) != LIVENESS_ALIVE;
+    return suspicion;
+}
+
+char *waiting_dead_text(char *target, size_t size, struct suspicion suspicion, const char *then)
+{
     char age[DURATION_TEXT_SIZE];
     char left[DURATION_TEXT_SIZE];
     char when[DURATION_TEXT_SIZE + 4] = "now";
-    int64_t take_over_ms = ddblock_lock_take_over_ms(lock);
-    int64_t unseen_ms = ddblock_lock_holder_age_ms(lock);
-    int64_t age_ms;
 
-    target[0] = '\0';
-    if (take_over_ms < 0 || ddblock_lock_holder(lock, &holder) != DDBLOCK_OK ||
-        holder.acquired_time_unix_ms < 0) {
-        return target;
+    if (suspicion.take_over_ms > 0) {
+        (void)snprintf(when, sizeof(when), "in %s", duration_text(left, suspicion.take_over_ms));
     }
-    if (take_over_ms > 0 && scheduled_saw_renewal(lock)) {
-        return target; /* that was less than a lease ago, whatever the holder's clock says */
-    }
-    if (take_over_ms > 0) {
-        (void)snprintf(when, sizeof(when), "in %s", duration_text(left, take_over_ms));
-    }
-    age_ms = clock_wall_ms() - holder.acquired_time_unix_ms;
-    if (holder.acquired_time_unix_ms == 0) { /* the holder's clock was not set */
+    if (suspicion.renewed_unix_ms == 0) {
         (void)snprintf(target, size, "probably dead: %s %s", then, when);
-    } else if (age_ms - unseen_ms > holder.lease_duration_ms) {
+    } else {
         (void)snprintf(target, size, "last renewed %s ago, probably dead: %s %s",
-                       duration_text(age, age_ms), then, when);
+                       duration_text(age, clock_wall_ms() - suspicion.renewed_unix_ms), then, when);
     }
     return target;
 }
@@ -187,6 +194,7 @@ static char *describe(const struct waiting *waiting, ddblock_lock *lock, char *l
     char duration[DURATION_TEXT_SIZE];
     int64_t unseen_ms = ddblock_lock_holder_age_ms(lock);
     int64_t held_ms = duration_to_ms(instant_until(waiting->holder_since, clock_now())) - unseen_ms;
+    struct suspicion suspicion = waiting_suspicion(lock);
     ddblock_info latest = {0};
     const char *guard =
         ddblock_lock_holder(lock, &latest) == DDBLOCK_OK ? guard_text(&latest, unseen_ms) : "";
@@ -198,10 +206,10 @@ static char *describe(const struct waiting *waiting, ddblock_lock *lock, char *l
         (void)snprintf(line, size, "waiting for %s%s: %s%s", waiting->location->shown,
                        waiting->limit, place, pause_text(pause, &latest, clock_wall_ms()));
     } else if (waiting->holder_seen && (waiting->ahead <= 0 || scheduled_awaits_take_over(lock)) &&
-               waiting_dead_text(dead, sizeof(dead), lock, "taking over")[0] != '\0') {
+               suspicion.looks_dead) {
         (void)snprintf(line, size, "waiting for %s%s: %sheld by %s, %s", waiting->location->shown,
                        waiting->limit, place, holder_text(holder, sizeof(holder), &waiting->holder),
-                       dead);
+                       waiting_dead_text(dead, sizeof(dead), suspicion, "taking over"));
     } else if (waiting->holder_seen) {
         /* The item does not say when the holder got the lock. It may have had it before we first
          * saw it. */
@@ -247,7 +255,7 @@ static void announce_take_over(struct waiting *waiting, ddblock_lock *lock)
     bool is_long = ddblock_lock_take_over_ms(lock) > DDBLOCK_TAKE_OVER_WAIT_MS;
     char line[LINE_SIZE];
 
-    if (waiting->holder_seen && waiting_dead_text(line, sizeof(line), lock, "")[0] != '\0') {
+    if (waiting->holder_seen && waiting_suspicion(lock).looks_dead) {
         say_event(is_long ? MESSAGE_LONG_WAIT : MESSAGE_STILL_WAITING, "%s",
                   describe(waiting, lock, line, sizeof(line)));
         waiting->timeout_ms = INT64_MAX;

@@ -49,12 +49,21 @@ int64_t waiting_idle_ms(const struct waiting *waiting);
 /* Clears the line, if there is one. */
 void waiting_clear(struct waiting *waiting);
 
+struct suspicion {
+    bool looks_dead;         /* the other fields are valid only if this is set */
+    int64_t renewed_unix_ms; /* 0: the holder's clock was not set */
+    int64_t take_over_ms;    /* how soon the lock can be taken over */
+};
+
+/* Judges the holder as of when it was last seen, since it may have renewed the lock after that. The
+ * holder of a lock that cannot expire never looks dead. */
+struct suspicion waiting_suspicion(ddblock_lock *lock);
+
 enum { DEAD_TEXT_SIZE = 160 };
 
-/* If the wall clocks suggest that the holder is dead, writes the end of a sentence that says so and
- * when the lock can be taken over: "last renewed 4 h ago, probably dead: THEN in 5 s". Writes "" if
- * the holder looks alive or the lock cannot expire. Returns target. */
-char *waiting_dead_text(char *target, size_t size, ddblock_lock *lock, const char *then);
+/* Writes the end of a sentence about a holder that looks dead: "last renewed 4 h ago, probably
+ * dead: THEN in 5 s". Returns target. */
+char *waiting_dead_text(char *target, size_t size, struct suspicion suspicion, const char *then);
 
 /* How long it has been since waiting_init. */
 int64_t waiting_ms(const struct waiting *waiting);

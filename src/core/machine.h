@@ -325,9 +325,6 @@ size_t queue_ahead(const struct machine *machine);
 /* Returns how long before the end of its lease a holder stops relying on the lock. */
 struct duration pace_margin(const struct machine_config *config);
 
-/* True if the holder's lease has ended, judging by the time in the item and our wall clock. */
-bool pace_looks_dead(const struct record *record, int64_t wall_ms);
-
 /* True if this acquisition has seen a heartbeat or a new holder in the slot. */
 bool wait_saw_renewal(const struct machine *machine, uint8_t slot);
 

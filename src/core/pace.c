@@ -119,16 +119,6 @@ struct duration pace_trusted_wait(const struct record *record, int64_t wall_ms)
     return duration_from_ms(age_ms < record->lease_ms ? record->lease_ms - age_ms : 0);
 }
 
-/* True if, by the holder's wall clock and ours, nobody has renewed the lock for a whole lease. That
- * may be wrong, so it only decides whether to keep waiting, never whether to take over. An item
- * without a time, which the npm package writes by default, counts as alive: otherwise an
- * acquisition with a timeout of 0 would wait for live holders. */
-bool pace_looks_dead(const struct record *record, int64_t wall_ms)
-{
-    return record->acquired_time_unix_ms >= 0 &&
-           wall_ms - record->acquired_time_unix_ms >= record->lease_ms;
-}
-
 /* Returns for how long a request that got no reply may still be applied. "A request must reach AWS
  * within five minutes of the time stamp in the request" (Signature Version 4), so an older request
  * is rejected. The extra time allows for wall clocks that differ, and for our own clock running

@@ -18,6 +18,11 @@ bool record_is_held(const struct record *record)
            (record->kind == RECORD_FAIL_OPEN && !record_is_released(record));
 }
 
+enum liveness record_liveness(const struct record *record, int64_t wall_ms)
+{
+    return liveness_reached(record->acquired_time_unix_ms, record->lease_ms, wall_ms);
+}
+
 struct pause_status record_pause(const struct record *record, int64_t wall_ms)
 {
     return pause_classify(record->owner, record->kind == RECORD_FAIL_OPEN ? record->lease_ms : 0,

@@ -3,6 +3,7 @@
 #define CORE_RECORD_H
 
 #include "conventions/bounds.h"
+#include "conventions/liveness.h"
 #include "conventions/pause.h"
 #include "core/guid.h"
 #include "core/once.h"
@@ -71,6 +72,9 @@ bool record_is_released(const struct record *record);
 
 /* True for a lock of either kind that has a holder, alive or not. */
 bool record_is_held(const struct record *record);
+
+/* Returns liveness_reached for the item's holder. */
+enum liveness record_liveness(const struct record *record, int64_t wall_ms);
 
 /* Returns whether the item is a pause, and when that ends. */
 struct pause_status record_pause(const struct record *record, int64_t wall_ms);

@@ -51,9 +51,9 @@ static struct instant extra_wait_end(const struct step *step, bool long_dead)
 static void note_dead(const struct step *step)
 {
     struct machine *machine = step->machine;
-    int64_t wall_ms = step->event->wall_ms;
-    bool dead = machine->observing && pace_looks_dead(&machine->seen, wall_ms);
-    bool long_dead = dead && pace_looks_dead(&machine->seen, wall_ms - machine->seen.lease_ms);
+    enum liveness liveness = record_liveness(&machine->seen, step->event->wall_ms);
+    bool dead = machine->observing && liveness != LIVENESS_ALIVE;
+    bool long_dead = liveness == LIVENESS_DEAD;
 
     if (dead && !machine->seen.guarded && !machine->seen_is_pause) {
         machine->silent_slot = machine->slot;

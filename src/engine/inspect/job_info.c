@@ -7,13 +7,12 @@
 _Static_assert(JOB_LOG_MAX <= DDBLOCK_JOB_RUNS && JOB_HOST_SIZE_MAX < sizeof((ddblock_run){0}.host),
                "the public struct holds a whole log");
 
-/* True if the holder appears to have died. This compares the wall clocks of two hosts, which can
- * differ, so it takes two leases without a heartbeat instead of one. */
+/* What a lock file knows of its holder overrides the wall clocks. */
 static bool looks_dead(const struct record *record, int64_t now_unix_ms)
 {
     return record->abandoned ||
-           (!record->guarded && record->acquired_time_unix_ms >= 0 &&
-            now_unix_ms - record->acquired_time_unix_ms > 2 * record->lease_ms);
+           (!record->guarded && liveness_exceeded(record->acquired_time_unix_ms, record->lease_ms,
+                                                  now_unix_ms) == LIVENESS_DEAD);
 }
 
 static bool has_holder(const struct record *record, int64_t now_unix_ms)

@@ -208,8 +208,9 @@ static bool is_first_dead_holder(const struct lock_task *task)
     const struct record *seen = &task->machine.seen;
     int64_t wall_ms = clock_wall_ms();
 
-    return record_is_held(seen) && !seen->guarded && pace_looks_dead(seen, wall_ms) &&
-           !pace_looks_dead(&task->holder->record, wall_ms);
+    return record_is_held(seen) && !seen->guarded &&
+           record_liveness(seen, wall_ms) != LIVENESS_ALIVE &&
+           record_liveness(&task->holder->record, wall_ms) == LIVENESS_ALIVE;
 }
 
 /* True if the holder that was just seen is the one to report to the program. With several slots,

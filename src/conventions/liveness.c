@@ -1,0 +1,15 @@
+/* liveness.c - judges by the wall clocks whether a holder is dead. */
+#include "conventions/liveness.h"
+
+enum liveness liveness_reached(int64_t written_unix_ms, int64_t lease_ms, int64_t now_unix_ms)
+{
+    if (written_unix_ms < 0 || now_unix_ms - written_unix_ms < lease_ms) {
+        return LIVENESS_ALIVE;
+    }
+    return now_unix_ms - written_unix_ms - lease_ms < lease_ms ? LIVENESS_SUSPECT : LIVENESS_DEAD;
+}
+
+enum liveness liveness_exceeded(int64_t written_unix_ms, int64_t lease_ms, int64_t now_unix_ms)
+{
+    return liveness_reached(written_unix_ms, lease_ms, now_unix_ms - 1);
+}
