@@ -75,6 +75,11 @@ bool scheduled_awaits_take_over(ddblock_lock *lock)
     return lock_awaits_take_over(lock);
 }
 
+bool scheduled_gave_up_on_dead(ddblock_lock *lock)
+{
+    return lock_gave_up_on_dead(lock);
+}
+
 bool scheduled_saw_renewal(ddblock_lock *lock)
 {
     return lock_saw_renewal(lock);

@@ -18,6 +18,10 @@ ddblock_status scheduled_group_start(ddblock_client *client, const ddblock_id *i
 /* True if the acquisition's timeout has passed, but it waits on to take over from a dead holder. */
 bool scheduled_awaits_take_over(ddblock_lock *lock);
 
+/* True if the acquisition has ended with DDBLOCK_NOT_ACQUIRED instead of waiting for a holder that
+ * looks dead. The Python package then logs a skipped job as a warning. */
+bool scheduled_gave_up_on_dead(ddblock_lock *lock);
+
 /* True if the acquisition has seen a heartbeat of the holder that it waits for. */
 bool scheduled_saw_renewal(ddblock_lock *lock);
 

@@ -2,6 +2,7 @@
 # hides every other name, so an OpenSSL or SQLite that is linked in cannot clash with the interpreter's.
 add_library(ddblock_python MODULE relay.c)
 set_target_properties(ddblock_python PROPERTIES OUTPUT_NAME ddblock LIBRARY_OUTPUT_DIRECTORY ddblock)
+target_include_directories(ddblock_python PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_options(ddblock_python PRIVATE -Wl,--as-needed
                                            -Wl,--version-script=${PROJECT_SOURCE_DIR}/src/ddblock.map)
 target_link_libraries(ddblock_python PRIVATE -Wl,--whole-archive ddblock_static -Wl,--no-whole-archive)

@@ -17,6 +17,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "ddblock_scheduled.h"
+
 /* How long the library may use credentials from boto3. botocore does not say when they expire, but
  * it refreshes any that have less than ten minutes left: _DEFAULT_MANDATORY_REFRESH_TIMEOUT in
  * botocore/credentials.py. */
@@ -341,4 +343,9 @@ ddblock_status ddblock_python_credentials(void *user, ddblock_credentials *ret_c
     ddblock_python_await_idle(call->work);
     ret_credentials->expires_unix_ms = clock_ns(CLOCK_REALTIME) / 1000000 + CREDENTIALS_LAST_MS;
     return call->status;
+}
+
+unsigned ddblock_python_gave_up_on_dead(ddblock_lock *lock)
+{
+    return scheduled_gave_up_on_dead(lock);
 }

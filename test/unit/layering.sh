@@ -77,6 +77,8 @@ check_include() {
         return
         ;;
     examples | bindings)
+        # The Python package has the library linked in, and asks it why a job was skipped.
+        [ "$file $name" != "bindings/python/relay.c ddblock_scheduled.h" ] || return 0
         [[ $name != */* && -e ${file%/*}/$name ]] || fault "$file includes $name, which is not its own"
         return
         ;;

@@ -82,11 +82,8 @@ def decorate(function: F, lock_for: Callable[[Any], Any], skip: bool) -> F:
 
 
 def log_skip(error: NotAcquired) -> None:
-    """Logs a skipped call. It is a warning if the holder looks dead, as nobody does the work then.
-
-    Only the library's message says so (add_dead_holder in messages.c), and it names the remedy.
-    """
-    log = logger.warning if " looks dead: set " in str(error) else logger.info
+    """Logs a skipped call: as a warning if the holder looks dead, since nobody does the work."""
+    log = logger.warning if error._holder_looks_dead else logger.info
     log("skipped: %s", error)
 
 

@@ -34,6 +34,7 @@ class NotAcquired(Error):
     """
 
     status = "NOT_ACQUIRED"
+    _holder_looks_dead = False
 
 
 class AlreadyDone(NotAcquired):

@@ -11,7 +11,7 @@ from . import _native as native
 from . import _uwsgi
 from ._callbacks import Starter, call_and_report
 from ._connection import Connection, stop_if_exiting
-from ._errors import Error, error_of, message_of
+from ._errors import Error, NotAcquired, error_of, message_of
 from ._futex import Futex, Steps
 from ._info import LockInfo
 from ._log import logger
@@ -142,7 +142,10 @@ class Handle:
             cause = "the store was closed"
         else:
             cause = "the lock is no longer held"
-        return error_of(status, f"{self.name!r}: {cause}", self._holder())
+        result = error_of(status, f"{self.name!r}: {cause}", self._holder())
+        if isinstance(result, NotAcquired) and self.call(lib.ddblock_python_gave_up_on_dead):
+            result._holder_looks_dead = True
+        return result
 
     def _holder(self) -> LockInfo | None:
         info = native.Info()

@@ -44,6 +44,17 @@ def test_a_skip_warns_of_a_dead_holder(table: str, caplog: pytest.LogCaptureFixt
     assert "looks dead: set take_over_wait=" in skips[0].getMessage()
 
 
+def test_the_level_of_a_skip_does_not_depend_on_its_text(
+    table: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    name = "it looks dead: set in stone"
+    caplog.set_level("INFO", "ddblock")
+    with ddblock.dynamodb(table) as live, ddblock.dynamodb(table) as locks, live.lock(name):
+        locks.lock(name, skip=True)(lambda: None)()
+    skips = [each for each in caplog.records if each.getMessage().startswith("skipped")]
+    assert [each.levelname for each in skips] == ["INFO"]
+
+
 def test_a_call_behind_an_outage_gets_its_error(table: str, proxy: Proxy) -> None:
     with ThreadPoolExecutor() as pool, ddblock.dynamodb(table, endpoint=proxy.endpoint) as locks:
         proxy.ask("on * 1+ refuse 503")

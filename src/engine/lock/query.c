@@ -258,6 +258,17 @@ bool lock_saw_renewal(const struct ddblock_lock *lock)
     return saw;
 }
 
+bool lock_gave_up_on_dead(const struct ddblock_lock *lock)
+{
+    bool gave_up = false;
+
+    if (enter(lock)) {
+        gave_up = contended(lock)->gave_up_on_dead;
+        leave(lock);
+    }
+    return gave_up;
+}
+
 int ddblock_lock_ahead(ddblock_lock *lock)
 {
     int place = 0;

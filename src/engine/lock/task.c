@@ -405,6 +405,8 @@ static void publish(struct task *base, const struct effects *effects,
     task->persisting = is_persisting(task);
     if (effects->notice == NOTICE_ACQUIRED) {
         keep_acquisition(task);
+    } else if (effects->notice == NOTICE_NOT_ACQUIRED && effects->status == DDBLOCK_NOT_ACQUIRED) {
+        task->gave_up_on_dead = blames_dead_holder(&task->machine);
     }
     view_keep_cause(&task->view, &cause);
     view_apply(&task->view, effects->notice, effects->status);

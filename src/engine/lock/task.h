@@ -30,8 +30,9 @@ struct lock_task {
     struct seen *previous;       /* the holder from whom it was taken over, or NULL */
     struct instant take_over_at; /* when the holder's lease ends unless it renews, or never */
     ddblock_origin origin;
-    int32_t place;       /* position in the lock's queue, from 1; 0 if not queued */
-    uint8_t holder_slot; /* the slot that `holder` was seen in */
+    int32_t place;        /* position in the lock's queue, from 1; 0 if not queued */
+    uint8_t holder_slot;  /* the slot that `holder` was seen in */
+    bool gave_up_on_dead; /* blames_dead_holder, as of when the acquisition failed */
     /* True if the acquisition would have failed by now without the option keep_trying. view.cause
      * then describes the failure. */
     bool persisting;

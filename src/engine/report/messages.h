@@ -13,6 +13,9 @@ void explain_not_acquired(ddblock_error *error, ddblock_status status,
                           const struct machine *machine, const struct item_data *data,
                           const char *failure);
 
+/* True if DDBLOCK_NOT_ACQUIRED is due to a holder that looks dead, and that was not waited for. */
+bool blames_dead_holder(const struct machine *machine);
+
 /* Adds that the failed acquisition of this owner may have left its fail-closed lock held. */
 void explain_may_stay_held(ddblock_error *error, const char *owner);
 
