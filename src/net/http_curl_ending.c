@@ -52,7 +52,7 @@ static void set_message(struct transfer *transfer, const char *what, const char 
     (void)status_set(&transfer->error, transfer->reply.failure, "%s %s%s: %s%s", what, host,
                      by_proxy ? " (is the proxy in the environment right?)" : "", escaped,
                      transfer->route.address == ROUTE_EXPIRED
-                         ? " (at its last address, since DNS gave no answer)"
+                         ? " (at its last address, since DNS failed or was slow)"
                          : "");
     transfer->reply.message = transfer->error.message;
 }
@@ -127,6 +127,16 @@ static bool is_misdirected(const struct transfer *transfer)
            status != 400;
 }
 
+static void prefer_address(const struct transfer *transfer)
+{
+    char *address = NULL;
+
+    (void)curl_easy_getinfo(transfer->easy, CURLINFO_PRIMARY_IP, &address);
+    if (address != NULL) {
+        address_book_prefer(&transfer->origin->router.book, address);
+    }
+}
+
 /* Tells the route how a transfer has ended. Its reply must have been filled in. */
 static void record(const struct transfer *transfer, CURLcode code)
 {
@@ -137,6 +147,9 @@ static void record(const struct transfer *transfer, CURLcode code)
         http_curl_sockets_doubt(sockets, clock_now());
     } else if (transfer->reply.result == HTTP_REPLIED) {
         ending = transfer->reply.status < 500 ? ROUTE_GOOD_REPLY : ROUTE_SERVER_ERROR;
+    }
+    if (ending == ROUTE_GOOD_REPLY && transfer->route.address != ROUTE_UNASKED) {
+        prefer_address(transfer);
     }
     if (route_end(&transfer->route, ending, clock_now())) {
         http_curl_sockets_doubt_others(sockets, transfer->port);

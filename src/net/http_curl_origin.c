@@ -96,7 +96,8 @@ void http_origin_finish(struct http_origin *origin, bool forked)
  * retries fail unasked: https://curl.se/libcurl/c/CURLOPT_DNS_CACHE_TIMEOUT.html. */
 static long cache_age_s(const struct router *router, const struct route *route)
 {
-    bool will_ask = router->source != ROUTER_NO_BOOK && route->address == ROUTE_UNASKED;
+    bool uses_book = router->source == ROUTER_BOOK || address_book_has_answer(&router->book);
+    bool will_ask = uses_book && route->address == ROUTE_UNASKED;
 
     return will_ask || router->failures.unresolved ? 0 : route->address_age_s;
 }

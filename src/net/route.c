@@ -132,8 +132,18 @@ static enum route_address judge_answer(const struct route *route, struct instant
     return route->failures > 0 && age_s >= FAILING_ADDRESS_AGE_S ? ROUTE_DOUBTED : ROUTE_CURRENT;
 }
 
-/* Rule 3. The wait counts from the first of the running lookups, so that a DNS server that is down
- * costs this time only once. Without an old answer, there is nothing to do but wait. */
+/* The wait counts from the first of the running lookups, so that a DNS server that is down costs
+ * this time only once. But only heartbeats have unlimited attempts. Other retries wait again,
+ * unless connecting times out, or an address that refuses them would use up all of theirs. */
+static struct instant start_of_wait(const struct route *route, struct instant now)
+{
+    bool is_heartbeat = !instant_is_never(route->search_until);
+    bool fails_at_once = route->failures > 0 && !route->router->failures.unconnected;
+
+    return fails_at_once && !is_heartbeat ? now : route->router->book.asked_at;
+}
+
+/* Rule 3. Without an old answer, there is nothing to do but wait. */
 static struct instant end_of_wait(const struct route *route, struct instant now)
 {
     const struct address_book *book = &route->router->book;
@@ -142,7 +152,7 @@ static struct instant end_of_wait(const struct route *route, struct instant now)
     if (!address_book_has_answer(book)) {
         return instant_min(instant_add(now, route->connect_time), route->give_up_at);
     }
-    return instant_add(book->asked_at,
+    return instant_add(start_of_wait(route, now),
                        duration_min(duration_scale(time, 1, 2), duration_from_ms(WAIT_MS_MAX)));
 }
 
@@ -196,7 +206,7 @@ static enum route_order hear_other_answer(struct route *route)
     bool expired = route->address == ROUTE_EXPIRED;
 
     if (route->sent) {
-        if (expired && route->router->failures.unanswered) {
+        if (expired && route->lookup_failed && route->router->failures.unanswered) {
             route->give_up_at = instant_min(route->give_up_at, route->search_until);
         }
         return ROUTE_CONTINUE;
@@ -205,7 +215,24 @@ static enum route_order hear_other_answer(struct route *route)
     return expired || !redial_is_connected(route->socket) ? ROUTE_RESTART : ROUTE_CONTINUE;
 }
 
-static enum route_order hear_lookup(struct route *route, enum address_news news)
+/* Rule 3. Repeating a lookup costs little, while an outdated address can cost seconds. */
+static enum route_order hear_failed_lookup(struct route *route, struct instant now)
+{
+    struct address_book *book = &route->router->book;
+    bool repeats = !route->lookup_failed && route->failures == 0 && address_book_has_answer(book);
+
+    route->lookup_failed = true;
+    if (route->address != ROUTE_AWAITED) {
+        return ROUTE_CONTINUE;
+    }
+    if (repeats) {
+        address_book_ask(book, now, route->give_up_at);
+        return ROUTE_CONTINUE;
+    }
+    return route_fall_back(route);
+}
+
+static enum route_order hear_lookup(struct route *route, enum address_news news, struct instant now)
 {
     bool waits = route->address == ROUTE_AWAITED;
 
@@ -213,7 +240,7 @@ static enum route_order hear_lookup(struct route *route, enum address_news news)
         return ROUTE_CONTINUE;
     }
     if (news == ADDRESS_NOT_FOUND) {
-        return waits ? route_fall_back(route) : ROUTE_CONTINUE;
+        return hear_failed_lookup(route, now);
     }
     if (news == ADDRESS_CHANGED && !waits) {
         return hear_other_answer(route);
@@ -229,8 +256,10 @@ void route_dial(struct route *route, int socket, const struct sockaddr *address,
     if (route->address != ROUTE_UNASKED && route->failures > 0 && route->socket < 0) {
         redial_watch(&route->router->redial, address, size, now);
     }
-    route->socket = socket;
-    route->redialled = false;
+    if (!redial_is_unanswered(route->socket)) { /* IPv6 may fail while IPv4 is still dialling */
+        route->socket = socket;
+        route->redialled = false;
+    }
 }
 
 static enum route_order hear_redial(struct route *route, enum redial_news news, struct instant now)
@@ -253,7 +282,7 @@ enum route_order route_hear(struct route *route, struct router_news news, struct
     if (route->address == ROUTE_UNASKED) {
         return ROUTE_CONTINUE;
     }
-    order = hear_lookup(route, news.address);
+    order = hear_lookup(route, news.address, now);
     if (order == ROUTE_CONTINUE) {
         order = hear_redial(route, news.redial, now);
     }

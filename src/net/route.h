@@ -1,14 +1,15 @@
 /* route.h - decides where and for how long a request connects. It knows nothing of libcurl.
  *
- * 1. A client keeps the last DNS answer for its host, and a lookup that fails changes nothing.
+ * 1. A client keeps the last DNS answer for its host, with the address that has worked in front,
+ *    and a lookup that fails changes nothing.
  * 2. A new connection asks for a lookup if that answer is a minute old, or after a failure a second
  *    old; all requests share the lookups, which run beside them (address_book.h).
  * 3. A request waits for the lookup only if the answer has expired (after a minute, or after a
- *    second if two requests have failed), and for at most half of its time; then it uses the old
- *    answer.
+ *    second if two requests have failed), and uses the old answer once half of its time is over or
+ *    the lookup has failed (twice, unless the request is a retry).
  * 4. A different answer restarts an unsent request once, unless that has reached an unexpired
- *    address; a heartbeat that was sent gives up early only if its address has expired and has
- *    left a request unanswered before.
+ *    address; a heartbeat that was sent gives up early only if its own lookup failed, and the old
+ *    address has left a request unanswered before.
  * 5. While a retry's SYN gets no answer, a spare socket dials, and its success restarts the retry
  *    (redial.h).
  * 6. After two failures, connecting gets more time if it has timed out, and one request at a time
@@ -72,9 +73,10 @@ struct route {
     struct instant wait_until;   /* for ROUTE_AWAITED */
     struct instant search_until; /* as in http_request, but INSTANT_NEVER for no limit */
     struct instant give_up_at;
-    int socket;     /* the one that this try has opened last, or -1 */
-    bool redialled; /* the spare socket was opened after that one */
-    bool sent;      /* the caller sets these two */
+    bool lookup_failed; /* since it asked the book */
+    int socket;         /* the one of this try that is watched, or -1 */
+    bool redialled;     /* the spare socket was opened after that one */
+    bool sent;          /* the caller sets these two */
     struct instant sent_at;
 };
 

@@ -92,3 +92,16 @@ TEST_WITH(another_host_gets_neither_the_answer_nor_a_running_lookup, open_book, 
     assert_int_equal(look_up("none"), ADDRESS_NOT_FOUND);
     assert_false(address_book_has_answer(&book));
 }
+
+TEST(the_address_that_has_worked_moves_to_the_front)
+{
+    struct address_book full = {.answer.text = "t:443:192.0.2.1,192.0.2.20,192.0.2.2,[::1]"};
+
+    address_book_prefer(&full, "192.0.2.2");
+    assert_string_equal(full.answer.text, "t:443:192.0.2.2,192.0.2.1,192.0.2.20,[::1]");
+    address_book_prefer(&full, "::1");
+    address_book_prefer(&full, "::1");
+    address_book_prefer(&full, "192.0.2.9");
+    address_book_prefer(&full, "");
+    assert_string_equal(full.answer.text, "t:443:[::1],192.0.2.2,192.0.2.1,192.0.2.20");
+}

@@ -97,9 +97,10 @@ static struct route expired_heartbeat(void)
 
 static int dial(struct route *route, const struct silent_port *port)
 {
-    route_dial(route, silent_port_dial(port), (const struct sockaddr *)&port->address, port->size,
-               at(0));
-    return route->socket;
+    int fd = silent_port_dial(port);
+
+    route_dial(route, fd, (const struct sockaddr *)&port->address, port->size, at(0));
+    return fd;
 }
 
 RULE(a_failed_lookup_ends_a_request_only_if_there_never_was_an_answer)
@@ -110,8 +111,12 @@ RULE(a_failed_lookup_ends_a_request_only_if_there_never_was_an_answer)
     assert_int_equal(answer(&route, "none"), ROUTE_FAIL);
     learn_address();
     route = asking(acquisition(AGED), AGED);
+    assert_int_equal(answer(&route, "none"), ROUTE_CONTINUE);
     assert_int_equal(answer(&route, "none"), ROUTE_RESTART);
     assert_string_equal(route_addresses(&route), "table.test:443:" OLD);
+    end_requests(1, ROUTE_BROKEN);
+    route = asking(acquisition(AGED), AGED);
+    assert_int_equal(answer(&route, "none"), ROUTE_RESTART);
 }
 
 RULE(failures_make_an_answer_doubtful_and_then_expire_it)
@@ -174,17 +179,37 @@ RULE(a_different_answer_restarts_once_unless_an_unexpired_address_was_reached)
     (void)close(port.listener);
 }
 
-RULE(a_sent_heartbeat_gives_up_early_only_at_an_address_that_has_hung_before)
+RULE(after_a_refusal_only_a_request_with_limited_attempts_waits_again)
 {
     learn_address();
-    for (int hung = 0; hung <= 1; hung++) {
-        struct route route = expired_heartbeat();
+    (void)expired_heartbeat();
+    end_requests(1, ROUTE_BROKEN);
+    assert_int_equal(asking(acquisition(AGED + 900), AGED + 900).wait_until.ns, at(AGED + 2700).ns);
+    assert_int_equal(asking(heartbeat(AGED + 900), AGED + 900).wait_until.ns, at(AGED + 500).ns);
+    end_requests(1, ROUTE_TIMED_OUT);
+    assert_int_equal(asking(acquisition(AGED + 900), AGED + 900).wait_until.ns, at(AGED + 1800).ns);
+    resolver_end_lookup("none", &waker);
+}
 
-        route.sent = true;
-        assert_int_equal(answer(&route, hung ? "192.0.2.3" : NEW), ROUTE_CONTINUE);
-        assert_int_equal(route_due(&route).ns, at(AGED + (hung ? 1000 : 3000)).ns);
-        (void)route_end(&route, ROUTE_TIMED_OUT, at(AGED));
-    }
+/* Sends a heartbeat to the expired address, where it times out. Returns how long it has waited. */
+static int64_t wait_despite_other_answer(const char *first_lookup)
+{
+    struct route route = expired_heartbeat();
+
+    route.sent = true;
+    assert_int_equal(answer(&route, first_lookup), ROUTE_CONTINUE);
+    assert_int_equal(route_hear(&route, (struct router_news){.address = ADDRESS_CHANGED}, at(AGED)),
+                     ROUTE_CONTINUE);
+    (void)route_end(&route, ROUTE_TIMED_OUT, at(AGED));
+    return duration_to_ms(instant_until(at(AGED), route_due(&route)));
+}
+
+RULE(a_sent_heartbeat_gives_up_early_only_after_a_failed_lookup_and_a_timeout)
+{
+    learn_address();
+    assert_int_equal(wait_despite_other_answer("none"), 3000);
+    assert_int_equal(wait_despite_other_answer(NEW), 3000);
+    assert_int_equal(wait_despite_other_answer("none"), 1000);
 }
 
 RULE(the_spare_restarts_only_a_retry_that_dialled_before_it)
@@ -202,6 +227,7 @@ RULE(the_spare_restarts_only_a_retry_that_dialled_before_it)
     end_requests(1, ROUTE_BROKEN);
     route = asking(heartbeat(0), 0);
     fd = dial(&route, &port);
+    (void)close(dial(&route, &port)); /* a second socket fails at once */
     assert_int_equal(route_hear(&route, connected, at(0)), ROUTE_CONTINUE);
     assert_true(router_step(&router, router_due(&router), &news));
     assert_int_equal(route_hear(&route, news, at(250)), ROUTE_CONTINUE);
