@@ -73,7 +73,7 @@ def test_a_single_failure_is_not_passed_on(table: str, proxy: Proxy) -> None:
         proxy.ask("on * 2+ stall")
         first = pool.submit(locks.lock("a").acquire)
         eventually(lambda: int(proxy.ask("faults")) > 1)
-        with pytest.raises(ddblock.NotAcquired, match="asked; another call of this client was"):
+        with pytest.raises(ddblock.NotAcquired, match="sent; another call of this client was"):
             locks.lock("a", timeout=0).acquire()
         proxy.ask("clear")
         first.result(PATIENCE).release()
