@@ -266,7 +266,7 @@ is_untouched() {
     kill -KILL "$holder_pid"
     wait_until row_matches '* died never'
     run -0 ddblock show "$LOCK"
-    [[ $output == *'its holder looks dead'*'ddblock break'*died* && $output != *held* ]]
+    [[ $output == *'its holder looks dead'*'acquired  '*'ddblock break'*died* && $output != *held* ]]
 }
 
 @test "show concludes from two leases that the holder of any lock looks dead" {
