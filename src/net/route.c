@@ -133,14 +133,13 @@ static enum route_address judge_answer(const struct route *route, struct instant
 }
 
 /* The wait counts from the first of the running lookups, so that a DNS server that is down costs
- * this time only once. But only heartbeats have unlimited attempts. Other retries wait again,
- * unless connecting times out, or an address that refuses them would use up all of theirs. */
+ * this time only once. But only heartbeats have unlimited attempts. After a refusal, other requests
+ * wait again, or an outdated address would use up all of theirs at once. */
 static struct instant start_of_wait(const struct route *route, struct instant now)
 {
     bool is_heartbeat = !instant_is_never(route->search_until);
-    bool fails_at_once = route->failures > 0 && !route->router->failures.unconnected;
 
-    return fails_at_once && !is_heartbeat ? now : route->router->book.asked_at;
+    return route->router->failures.refused && !is_heartbeat ? now : route->router->book.asked_at;
 }
 
 /* Rule 3. Without an old answer, there is nothing to do but wait. */
@@ -300,6 +299,7 @@ static void note_failure(const struct route *route, enum route_ending ending)
         failures->unconnected |= !route->sent;
         failures->unanswered |= route->sent && route->address != ROUTE_UNASKED;
     }
+    failures->refused = ending == ROUTE_BROKEN && !route->sent;
     failures->unresolved = ending == ROUTE_UNRESOLVED;
 }
 

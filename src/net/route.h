@@ -36,6 +36,7 @@ struct router_failures {
     unsigned count;   /* requests that were under way together count as one */
     bool unconnected; /* one ran out of time before it had a connection */
     bool unanswered;  /* one was sent on a new connection, and timed out */
+    bool refused;     /* the last one failed to connect before its time was over */
     bool unresolved;  /* the last one found no address */
 };
 

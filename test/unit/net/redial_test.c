@@ -63,6 +63,7 @@ TEST(there_is_one_spare_and_only_while_somebody_asks)
     first = redial.spare;
     redial_dial(&redial, at(250));
     assert_int_equal(redial.spare, first);
+    redial_watch(&redial, (const struct sockaddr *)&port.address, port.size, at(499));
     assert_int_equal(redial_step(&redial, at(500)), REDIAL_DUE);
     assert_int_equal(redial.spare, -1);
     assert_int_equal(redial_step(&redial, at(60000)), REDIAL_NO_NEWS);

@@ -181,8 +181,13 @@ RULE(a_different_answer_restarts_once_unless_an_unexpired_address_was_reached)
 
 RULE(after_a_refusal_only_a_request_with_limited_attempts_waits_again)
 {
+    struct route reset;
+
     learn_address();
-    (void)expired_heartbeat();
+    reset = expired_heartbeat();
+    reset.sent = true;
+    (void)route_end(&reset, ROUTE_BROKEN, at(AGED));
+    assert_int_equal(asking(acquisition(AGED + 900), AGED + 900).wait_until.ns, at(AGED + 1800).ns);
     end_requests(1, ROUTE_BROKEN);
     assert_int_equal(asking(acquisition(AGED + 900), AGED + 900).wait_until.ns, at(AGED + 2700).ns);
     assert_int_equal(asking(heartbeat(AGED + 900), AGED + 900).wait_until.ns, at(AGED + 500).ns);
@@ -206,7 +211,11 @@ static int64_t wait_despite_other_answer(const char *first_lookup)
 
 RULE(a_sent_heartbeat_gives_up_early_only_after_a_failed_lookup_and_a_timeout)
 {
+    struct route reused = heartbeat(0);
+
     learn_address();
+    reused.sent = true; /* on an open connection, whose death says nothing about the address */
+    (void)route_end(&reused, ROUTE_TIMED_OUT, at(0));
     assert_int_equal(wait_despite_other_answer("none"), 3000);
     assert_int_equal(wait_despite_other_answer(NEW), 3000);
     assert_int_equal(wait_despite_other_answer("none"), 1000);
@@ -233,6 +242,9 @@ RULE(the_spare_restarts_only_a_retry_that_dialled_before_it)
     assert_int_equal(route_hear(&route, news, at(250)), ROUTE_CONTINUE);
     assert_true(redial_is_unanswered(router.redial.spare));
     assert_int_equal(route_hear(&route, connected, at(251)), ROUTE_RESTART);
+    (void)close(fd);
+    fd = dial(&route, &port);
+    assert_int_equal(route_hear(&route, connected, at(252)), ROUTE_CONTINUE);
     (void)close(fd);
     (void)close(port.listener);
 }
