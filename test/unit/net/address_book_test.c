@@ -74,6 +74,8 @@ TEST_WITH(lookups_that_hang_start_a_second_apart_and_five_at_most, open_book, cl
         assert_int_equal(book.started_at.ns, at(ms < 4000 ? ms / 1000 * 1000 : 4000).ns);
     }
     assert_int_equal(book.asked_at.ns, 0);
+    resolver_end_lookup("none", &waker); /* that is no news, and another takes its place */
+    assert_int_equal(address_book_step(&book, at(60000)), ADDRESS_NO_NEWS);
     for (int i = 0; i < 5; i++) {
         resolver_end_lookup(i == 0 ? "192.0.2.1" : "none", &waker);
     }
