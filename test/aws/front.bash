@@ -1,4 +1,4 @@
-# front.bash - a front of DynamoDB Local that checks signatures, and servers' certificates.
+# front.bash - a front of the main emulator that checks signatures, and servers' certificates.
 
 load ../cli/helpers
 

@@ -1,5 +1,5 @@
 /* permissions_test.js - compares the permissions and attributes that docs/permissions.md lists with the
- * policy templates, and with the requests that ddblock sends to DynamoDB Local. */
+ * policy templates, and with the requests that ddblock sends to the main emulator. */
 "use strict";
 
 const assert = require("assert");
@@ -120,7 +120,7 @@ function record(t, sent)
         {
             sent.push({ action: "TagResource", parameters });
         }
-        /* DynamoDB Local has no backups. */
+        /* The main emulator has no backups. */
         return operation === "UpdateContinuousBackups" ? { status: 200, body: "{}" } : send(parameters);
     });
 }

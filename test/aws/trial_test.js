@@ -56,7 +56,7 @@ function expect({ status, output }, expectedStatus, pattern)
 
 describe("in a table", { skip: !LOCAL || !DYNALITE, concurrency: 3 }, () =>
 {
-    test("DynamoDB Local keeps the promises", async t => expect(await trial(t, LOCAL, pass), 0, ALL_GOOD));
+    test("The main emulator keeps the promises", async t => expect(await trial(t, LOCAL, pass), 0, ALL_GOOD));
 
     test("so does dynalite, with keys that are not strings", async t =>
         expect(await trial(t, DYNALITE, pass, "--partition-key n:N --sort-key b:B", "--sort AA== 1"), 0, ALL_GOOD));

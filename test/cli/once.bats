@@ -1,5 +1,5 @@
 # once.bats - jobs that are needed once in a period: run --once-per, --slot and --at-most-once, and what
-# "show" and "list" say of them. On DynamoDB Local and in a file.
+# "show" and "list" say of them. On the main emulator and in a file.
 
 load helpers
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# fenced_write.sh - runs the example of that name on DynamoDB Local, in separate tables.
+# fenced_write.sh - runs the example of that name on the main emulator, in separate tables.
 #
 #     fenced_write.sh DDBLOCK EXAMPLE
 #

@@ -8,7 +8,7 @@ without_configuration() {
     cd "$BATS_TEST_TMPDIR" || exit
 }
 
-# Tables of the test's own on DynamoDB Local: it keeps them apart by access key.
+# Tables of the test's own on the main emulator: it keeps them apart by access key.
 use_dynamodb() {
     [ -n "${DDBLOCK_TEST_DYNAMODB_ENDPOINT:-}" ] ||
         skip 'DDBLOCK_TEST_DYNAMODB_ENDPOINT is not set: see test/support/engines.js'

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# leader.bats - three processes do what docs/leader-election.md says, on DynamoDB Local.
+# leader.bats - three processes do what docs/leader-election.md says, on the main emulator.
 
 bats_require_minimum_version 1.5.0
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# on_aws.bats - follows docs/on-aws.md on DynamoDB Local. A script that records its arguments stands in for the AWS CLI,
+# on_aws.bats - follows docs/on-aws.md on the main emulator. A script that records its arguments stands in for the AWS CLI,
 # so this shows what CloudWatch is told, and not what it does.
 
 bats_require_minimum_version 1.5.0

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# programs.bats - the manual's examples in Go, Java, Python and JavaScript, on DynamoDB Local. test/recipes has
+# programs.bats - the manual's examples in Go, Java, Python and JavaScript, on the main emulator. test/recipes has
 # the outages, and the leaders.
 
 bats_require_minimum_version 1.5.0

@@ -1,4 +1,4 @@
-/* troubleshooting_test.js - causes each trouble of docs/troubleshooting.md on DynamoDB Local, and checks that the tool
+/* troubleshooting_test.js - causes each trouble of docs/troubleshooting.md on the main emulator, and checks that the tool
  * prints the message that the page has as its heading, and that the page's remedy works. No emulator has IAM, so a
  * proxy stands in for its denials. */
 "use strict";

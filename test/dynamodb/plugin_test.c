@@ -5,7 +5,7 @@
 
 /* Meanwhile this thread holds the dynamic linker's mutex, so the store's thread must not need it.
  */
-TEST_ON_DYNAMODB_LOCAL(a_constructor_takes_a_lock)
+TEST_ON_MAIN_EMULATOR(a_constructor_takes_a_lock)
 {
     struct table table;
     void *plugin;

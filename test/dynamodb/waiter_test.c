@@ -67,7 +67,7 @@ TEST_ON_BOTH_EMULATORS(signals_disturb_no_call)
 
 /* While one call waits for a lock that another client has, and another call comes and goes, a lock
  * of the same store is held for several of its leases. */
-TEST_ON_DYNAMODB_LOCAL(heartbeats_go_on_whoever_runs_the_loop)
+TEST_ON_MAIN_EMULATOR(heartbeats_go_on_whoever_runs_the_loop)
 {
     ddblock_id id = ddblock_id_string("taken");
     struct table table;
@@ -98,7 +98,7 @@ TEST_ON_DYNAMODB_LOCAL(heartbeats_go_on_whoever_runs_the_loop)
 }
 
 /* The thread of the store waits for one reply when a call asks for another lock. */
-TEST_ON_DYNAMODB_LOCAL(a_request_without_a_reply_holds_up_no_call)
+TEST_ON_MAIN_EMULATOR(a_request_without_a_reply_holds_up_no_call)
 {
     ddblock_id id = ddblock_id_string("stalled");
     struct table table;

@@ -145,7 +145,7 @@ class Day
         this.programs = programs;
         this.leaseMs = recipe.leaseMs ?? 10000;
         this.directory = fs.realpathSync(fs.mkdtempSync(`${programs}-`));
-        /* Hardly more than under cron. DynamoDB Local keeps the tables of different access keys apart. */
+        /* Hardly more than under cron. The main emulator keeps the tables of different access keys apart. */
         this.env = {
             PATH: `${programs}:${process.env.PATH}`,
             HOME: this.directory,

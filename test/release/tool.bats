@@ -31,7 +31,7 @@ hold_twice() {
     done
 }
 
-# use_emulator NAME: DynamoDB Local, by this name.
+# use_emulator NAME: the main emulator, by this name.
 use_emulator() {
     [ -n "${DDBLOCK_TEST_DYNAMODB_ENDPOINT:-}" ] || skip "no DynamoDB to test with"
     export AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=test AWS_REGION=us-east-1
