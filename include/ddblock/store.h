@@ -56,7 +56,7 @@ typedef struct ddblock_dynamodb_options {
      * docs/aws.md, or from the region. */
     const char *endpoint;
     /* The key id of fixed credentials. By default, credentials come from the sources in
-     * docs/credentials.md. */
+     * docs/aws.md. */
     const char *access_key_id;
     /* The secret of fixed credentials. Give it if and only if you give access_key_id. */
     const char *secret_access_key;

@@ -1,7 +1,7 @@
 /* ini.h - parses AWS's shared config and credentials files.
  *
  * https://docs.aws.amazon.com/sdkref/latest/guide/file-format.html leaves much open. Where the SDKs
- * differ, docs/credentials.md describes the choice. */
+ * differ, docs/aws.md describes the choice. */
 #ifndef WIRE_INI_H
 #define WIRE_INI_H
 

@@ -1,4 +1,4 @@
-/* permissions_test.js - compares the permissions and attributes that docs/permissions.md lists with the
+/* permissions_test.js - compares the permissions and attributes that docs/table.md lists with the
  * policy templates, and with the requests that ddblock sends to the main emulator. */
 "use strict";
 

@@ -1,11 +1,11 @@
-/* policy.js - what docs/permissions.md allows a command, and which attributes IAM sees in a request. */
+/* policy.js - what docs/table.md allows a command, and which attributes IAM sees in a request. */
 "use strict";
 
 const fs = require("fs");
 const path = require("path");
 
 const ROOT = path.join(__dirname, "../..");
-const WHERE = "docs/permissions.md";
+const WHERE = "docs/table.md";
 const KEYS = ["id", "part"];
 const [OPEN, CLOSED, LISTS, JOBS] = ["fail-open locks", "fail-closed locks", "lists", "the outcomes of jobs"];
 

@@ -29,7 +29,7 @@ setup() {
 
 @test "table.md: the commands print what it shows" {
     use_dynamodb
-    sessions docs/table.md | does_what_it_shows
+    sessions docs/table.md | grep -v 'template iam' | does_what_it_shows
     run -78 ddblock table create locks
     [[ $output == *'table "locks" exists already'* ]]
 }
@@ -97,9 +97,9 @@ system_directories() {
     done
 }
 
-@test "commands.md has the exit statuses of run" {
+@test "troubleshooting.md has the exit statuses of run" {
     diff <(sed -n '/^\.Sh EXIT STATUS/,/^\.El/s/^\.It \([1-9]\)/\1/p' "$ROOT/man/ddblock-run.1" | grep -oE '[0-9]+' | sort) \
-        <(grep '^| [1-9]' "$ROOT/docs/commands.md" | cut -d '|' -f 2 | grep -oE '[0-9]+' | sort)
+        <(grep '^| [1-9]' "$ROOT/docs/troubleshooting.md" | cut -d '|' -f 2 | grep -oE '[0-9]+' | sort)
 }
 
 @test "README: the chart shows the figures of the table" {
@@ -141,13 +141,13 @@ system_directories() {
     [ ! -e hold ]
 }
 
-@test "credentials.md: the profile that gets its keys from the AWS CLI" {
+@test "aws.md: the profile that gets its keys from the AWS CLI" {
     use_dynamodb
     ddblock table create locks
-    sed -n '/^    \[profile locks\]/,/^$/s/^    //p' "$ROOT/docs/credentials.md" >.aws/config
+    sed -n '/^    \[profile locks\]/,/^$/s/^    //p' "$ROOT/docs/aws.md" >.aws/config
     grep -q credential_process .aws/config
     # The required output of such a command.
-    sed -n 's/^    {"Version": 1/{"Version": 1/p' "$ROOT/docs/credentials.md" |
+    sed -n 's/^    {"Version": 1/{"Version": 1/p' "$ROOT/docs/aws.md" |
         sed "s/\"AccessKeyId\": \"…\"/\"AccessKeyId\": \"$AWS_ACCESS_KEY_ID\"/
              s/\"AccountId\": \"…\"/\"AccountId\": \"111122223333\"/
              s/…/made-up/g; s/: \"2026/: \"2126/" >printed
@@ -218,6 +218,17 @@ in_texts() {
         }'
 }
 
+# Installed programs and copied templates outlive the manual that they came with. Never shorten this list.
+@test "the pages that released messages and templates name still exist" {
+    ls "$ROOT"/docs/{c,install,monitoring,operations,protocol,testing,tutorial}.md
+}
+
+@test "the pages that the sources name exist" {
+    cd "$ROOT"
+    run -0 grep -rohIP --exclude-dir={node_modules,build} '(?<![\w/])docs/[a-z0-9/.-]+\.md' src cli bindings include man templates scripts examples
+    ls "${lines[@]}" >/dev/null
+}
+
 @test "the manual's index links to every page, and a page to every picture" {
     local file
     for file in "$ROOT"/docs/[a-z]*.md; do
@@ -253,7 +264,7 @@ in_texts() {
 
 # named PATTERN: what the texts about AWS name that is like that.
 named() {
-    grep -ohE "$1" "$ROOT/docs/aws.md" "$ROOT/docs/credentials.md" | tr -d '`' | sort -u
+    grep -ohE "$1" "$ROOT/docs/aws.md" | tr -d '`' | sort -u
 }
 
 @test "documents and code have the same variables" {

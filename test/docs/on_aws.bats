@@ -1,12 +1,12 @@
 #!/usr/bin/env bats
-# on_aws.bats - follows docs/on-aws.md on the main emulator. A script that records its arguments stands in for the AWS CLI,
+# on_aws.bats - follows docs/cron-on-aws.md on the main emulator. A script that records its arguments stands in for the AWS CLI,
 # so this shows what CloudWatch is told, and not what it does.
 
 bats_require_minimum_version 1.5.0
 
 load helpers
 
-PAGE=docs/on-aws.md
+PAGE=docs/cron-on-aws.md
 
 setup() {
     without_configuration
@@ -64,11 +64,11 @@ publishes() {
     block "$PAGE" Statement json | grep -qF "\"cloudwatch:namespace\": \"$(cut -d ' ' -f 2 <<<"$metric")\""
 }
 
-@test "the policies here and in permissions.md have the actions of the template" {
+@test "the policies here and in table.md have the actions of the template" {
     node -e '
         const [page, statement, template] = process.argv.slice(1).map(text => JSON.parse(text));
         require("assert").deepStrictEqual(page.Statement[0].Action, template.Statement[0].Action);
         require("assert").deepStrictEqual({ Sid: "LocksThatFailOpen", ...statement }, template.Statement[0]);' \
-        "$(block "$PAGE" Statement json)" "$(block docs/permissions.md UpdateItem json)" \
+        "$(block "$PAGE" Statement json)" "$(block docs/table.md UpdateItem json)" \
         "$(cat "$ROOT/templates/iam-fail-open.json")"
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# own_code.bats - the recipes of testing.md and deadlines.md, in each language.
+# own_code.bats - the recipes of testing.md and waiting.md, in each language.
 
 bats_require_minimum_version 1.5.0
 
@@ -133,10 +133,10 @@ keeps_deadline() {
 
 # On a busy machine even a free lock can miss the deadline, so each program tries "free" until it has it.
 
-@test "deadlines.md: Python, whose work may outlast the deadline" {
+@test "waiting.md: Python, whose work may outlast the deadline" {
     cat >program.py <<PYTHON
 import asyncio, contextlib, time, ddblock
-$(block docs/deadlines.md handle python)
+$(block docs/waiting.md handle python)
 async def ship(order, token):
     await asyncio.sleep(1.5)
     print("token", token)
@@ -157,10 +157,10 @@ PYTHON
     keeps_deadline "$PYTHON" -u program.py
 }
 
-@test "deadlines.md: Node.js" {
+@test "waiting.md: Node.js" {
     cat >program.mjs <<JS
 import { FailOpen } from "ddblock";
-$(block docs/deadlines.md race js)
+$(block docs/waiting.md race js)
 const client = new FailOpen({ dynamodb: {}, lockTable: "locks", partitionKey: "id", leaseDurationMs: 10000, heartbeatPeriodMs: 3000 });
 let lock;
 while (!lock) {
@@ -174,13 +174,13 @@ JS
     keeps_deadline node program.mjs
 }
 
-@test "deadlines.md: C" {
+@test "waiting.md: C" {
     cat >program.c <<C
 #include <ddblock/ddblock.h>
 #include <stdio.h>
 #include <time.h>
 #include <unistd.h>
-$(block docs/deadlines.md acquire_on_time c)
+$(block docs/waiting.md acquire_on_time c)
 int main(void)
 {
     ddblock_dynamodb_options options;
@@ -209,12 +209,12 @@ C
     keeps_deadline ./program
 }
 
-@test "deadlines.md: C++" {
+@test "waiting.md: C++" {
     cat >program.cpp <<CPP
 #include <ddblock/ddblock.hpp>
 #include <iostream>
 #include <unistd.h>
-$(block docs/deadlines.md acquire_on_time cpp)
+$(block docs/waiting.md acquire_on_time cpp)
 int main()
 {
     auto store = ddblock::store::dynamodb("locks");

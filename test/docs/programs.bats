@@ -53,9 +53,9 @@ holds_through_a_child() {
     [ "$status" -eq 1 ]
 }
 
-@test "other-languages.md: Go" {
+@test "go-and-java.md: Go" {
     command -v go >/dev/null || skip 'Go is not installed'
-    block docs/other-languages.md package go >short.go
+    block docs/go-and-java.md package go >short.go
     [ -z "$(gofmt -l short.go)" ]
     sed 's/time.Second/time.Hour/
          s/fmt.Println("stopped")/fmt.Println("warned"); time.Sleep(1500 * time.Millisecond); &/' short.go >long.go
@@ -66,9 +66,9 @@ holds_through_a_child() {
     holds_through_a_child ./short ./long
 }
 
-@test "other-languages.md: Java" {
+@test "go-and-java.md: Java" {
     command -v javac >/dev/null || skip 'there is no Java compiler'
-    block docs/other-languages.md class java >Report.java
+    block docs/go-and-java.md class java >Report.java
     sed -i 's/System.out.println("released")/Thread.sleep(999); &/' Report.java
     javac -d short Report.java
     sed -i 's/sleep(1000)/sleep(3600000)/

@@ -24,7 +24,7 @@ setup() {
 
 @test "templates of policies have the tool's statements" {
     command -v node >/dev/null || skip 'node is not installed'
-    sessions docs/permissions.md | sed 's/^\$ //' | sh >policy
+    block docs/table.md 'template iam' | sed 's/^\$ //' | sh >policy
     node -e '
         const fs = require("fs");
         const read = (name) => JSON.parse(fs.readFileSync(name, "utf8"));

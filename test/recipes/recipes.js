@@ -19,7 +19,7 @@ const { block, edit, excerpt, go, java, native, node, python, read, script } = r
  * @property {{events: RegExp, page: string, says: string}[]} [overlaps] Where it may overlap, as its page must admit. */
 
 const LEADERS = "docs/leader-election.md";
-const MIGRATIONS = "docs/database-migrations.md";
+const MIGRATIONS = "docs/scripts.md";
 const CRON_JOB = "examples/kubernetes/cronjob.yaml";
 
 /* Replacements for programs in C and C++. */
@@ -145,8 +145,8 @@ const LIBRARY_RECIPES = {
             block(LEADERS, "function campaign")),
         campaigns: true
     },
-    go: { build: () => go(block("docs/other-languages.md", "package main")), needs: "go" },
-    java: { build: () => java(block("docs/other-languages.md", "class Report")), needs: "javac" }
+    go: { build: () => go(block("docs/go-and-java.md", "package main")), needs: "go" },
+    java: { build: () => java(block("docs/go-and-java.md", "class Report")), needs: "javac" }
 };
 
 module.exports = { RECIPES: { ...COMMAND_RECIPES, ...LIBRARY_RECIPES } };
