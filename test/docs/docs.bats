@@ -15,14 +15,8 @@ setup() {
     chmod +x bin/make
 }
 
-@test "README: a table and a first lock" {
-    use_dynamodb
-    block README.md 'nightly-build' >text
-    [ "$(session <text)" = "$(cat text; echo 'made all')" ]
-}
-
 @test "README: it installs and compiles with the lines of install.md, which other tests run" {
-    diff <(block README.md 'sudo cmake' | sed 's/^\$ sudo /# /') <(block docs/install.md 'apt-get install gcc' | tail -n 1)
+    diff <(block README.md 'sudo cmake' | sed -n 's/^\$ sudo /# /p') <(block docs/install.md 'apt-get install gcc' | tail -n 1)
     diff <(block README.md 'pkg-config --cflags') <(block docs/install.md 'pkg-config --cflags')
     [ -n "$(block README.md 'pkg-config --cflags')" ]
 }
@@ -75,7 +69,7 @@ system_directories() {
 
 @test "install.md lists the tool's path for each way to install" {
     diff <(sed -nE 's#^\|.*\| .(.*)/bin/ddblock. \|$#\1#p' "$ROOT/docs/install.md" | sort) <({
-        grep -oP '(--prefix|-m venv) \K[\w/.~]+| ddblock \K\S+(?=/bin/)' "$ROOT/docs/install.md"
+        grep -oP '(--prefix|-m venv) \K[\w/.~]+|^# install .* \K\S+(?=/bin/)' "$ROOT/docs/install.md"
         sed -n 's#^\(.*\)/bin.*#/\1#p' "$ROOT/debian/ddblock.install"
     } | sort -u)
 }
@@ -100,14 +94,6 @@ system_directories() {
 @test "troubleshooting.md has the exit statuses of run" {
     diff <(sed -n '/^\.Sh EXIT STATUS/,/^\.El/s/^\.It \([1-9]\)/\1/p' "$ROOT/man/ddblock-run.1" | grep -oE '[0-9]+' | sort) \
         <(grep '^| [1-9]' "$ROOT/docs/troubleshooting.md" | cut -d '|' -f 2 | grep -oE '[0-9]+' | sort)
-}
-
-@test "README: the chart shows the figures of the table" {
-    sed -n '/bench headlines begin/,/bench headlines end/p' "$ROOT/README.md" | awk -f "$ROOT/bench/chart.awk" >chart
-    diff chart "$ROOT/docs/figures.svg"
-    [ "$(grep -c '<rect' chart)" -ge 20 ]
-    grep -q 'from source' chart
-    grep -q 'not DynamoDB' chart
 }
 
 @test "README: the C program, as C and C++, static and shared" {

@@ -196,7 +196,8 @@ CMAKE
 
 # Its own buffer_init, tests, options and install rules stay its own.
 @test "a CMake project can include the source, and use link-time optimisation" {
-    mkdir including
+    mkdir -p including/vendor
+    ln -s "$(realpath "$ROOT")" including/vendor/ddblock
     cp "$ROOT/examples/first_lock.c" including/program.c
     printf 'int buffer_init(void);\nint buffer_init(void)\n{\n    return 1;\n}\n' >including/own.c
     cat >including/CMakeLists.txt <<CMAKE
@@ -209,16 +210,15 @@ target_link_libraries(shared PRIVATE ddblock::ddblock)
 install(TARGETS program)
 add_custom_target(uninstall)
 CMAKE
-    cmake -G Ninja -S including -B including-build -DFETCHCONTENT_SOURCE_DIR_DDBLOCK="$(realpath "$ROOT")" \
-        -DCMAKE_BUILD_TYPE=Debug -DCMAKE_INTERPROCEDURAL_OPTIMIZATION=ON >/dev/null
+    cmake -G Ninja -S including -B including-build -DCMAKE_BUILD_TYPE=Debug -DCMAKE_INTERPROCEDURAL_OPTIMIZATION=ON >/dev/null
     cmake --build including-build >/dev/null
     for program in shared program; do
         cp "including-build/$program" first_lock
         runs
     done
-    nm -gj --defined-only including-build/_deps/ddblock-build/src/libddblock.a >names
+    nm -gj --defined-only including-build/vendor/ddblock/src/libddblock.a >names
     run ! grep -v '^ddblock_' names
-    [ ! -e including-build/_deps/ddblock-build/cli ]
+    [ ! -e including-build/vendor/ddblock/cli ]
     cmake --install including-build --prefix "$PWD/including-prefix" >/dev/null
     [ "$(cd including-prefix && find . -type f)" = ./bin/program ]
 }
@@ -287,4 +287,15 @@ find_version() {
     DESTDIR="$PWD/stage" cmake -P "$BUILD/uninstall.cmake"
     [ -z "$(find stage ! -type d)" ]
     [ -z "$(find stage -name '*ddblock*')" ]
+}
+
+# scripts/fresh-machine shows that the packages for a build from source are enough.
+@test "the Dockerfile of install.md installs the packages for a build, and builds the file that it copies" {
+    sed -n '/^```dockerfile$/,/^```$/p' "$ROOT/docs/install.md" | sed "s# /src# $ROOT#; s# /build# $PWD/stage#g" >Dockerfile
+    grep -x "RUN .* -y $(grep -oP '^# apt-get install \Kgcc.*' "$ROOT/docs/install.md")" Dockerfile
+    sed -n 's/^RUN \(cmake\)/\1/p' Dockerfile | sh -e >/dev/null
+    mkdir image
+    cp "$(awk '/^COPY --from/ { print $3 }' Dockerfile)" image/
+    rm -r stage
+    [ "$(image/ddblock run --file image/locks hello -- printenv DDBLOCK_FENCING_TOKEN)" = 1 ]
 }

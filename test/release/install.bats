@@ -1,39 +1,28 @@
 #!/usr/bin/env bats
-# install.bats - the commands with which docs/install.md installs the downloads work as they stand, on a copy of dist/
-# that a web server offers under the addresses of a release.
+# install.bats - the commands with which docs/install.md installs the files of dist/ work as they stand.
 
 load ../cli/helpers
 
 PROJECT=$(realpath "$BATS_TEST_DIRNAME/../..")
 
 setup() {
-    local tool version
-    tool=$PROJECT/dist/ddblock-linux-$(uname -m)
-    [ -x "$tool" ] || skip 'scripts/release has built nothing'
-    version=$("$tool" --version)
+    [ -x "$PROJECT/dist/ddblock-linux-$(uname -m)" ] || skip 'scripts/release has built nothing'
     cd "$BATS_TEST_TMPDIR" || exit
-    mkdir -p site/releases/download bin
-    ln -s "$PROJECT/dist" "site/releases/download/v${version#* }"
-    python3 -u -m http.server --bind 127.0.0.1 --directory site 0 >server.log 2>&1 3>&- &
-    server=$!
-    wait_until grep -q ' port ' server.log
-    URL=http://127.0.0.1:$(sed -n 's/.* port \([0-9]*\) .*/\1/p' server.log)
-    export no_proxy=127.0.0.1
+    ln -s "$PROJECT" ddblock
+    mkdir -p own/bin
+    cd own || exit
 }
 
-teardown() {
-    [ -z "${server-}" ] || kill "$server"
-}
-
-# follow BEGINNING: runs the block that begins so.
+# follow PART: runs the commands after "scripts/release PART", to the end of their block.
 follow() {
-    awk -v from="$1" '/^```/ && on { exit } index($0, from) == 3 { on = 1 } on { print substr($0, 3) }' "$PROJECT/docs/install.md" |
-        sed "s#[^ ]*/releases/download/#$URL/releases/download/#; s#/usr/local/bin#bin#" >commands
+    awk -v from="scripts/release $1$" '/^```/ && on { exit } on { print substr($0, 3) } $0 ~ from { on = 1 }' "$PROJECT/docs/install.md" |
+        sed 's#/usr/local/bin#bin#' >commands
     bash -e commands
 }
 
 @test "the tool" {
-    follow 'curl -fsSL -o'
+    ln -s "$PROJECT/dist" dist
+    follow tool
     [ "$(bin/ddblock run --file locks hello -- printenv DDBLOCK_FENCING_TOKEN)" = 1 ]
 }
 
@@ -50,9 +39,9 @@ node_takes_a_lock() {
 installs_for_node() {
     echo '{}' >package.json
     export npm_config_audit=false npm_config_cache=$PWD/cache
-    CC=false follow 'curl -fsSL --create-dirs'
+    CC=false follow npm
     node_takes_a_lock
-    rm -r node_modules cache
+    rm -r node_modules cache ../ddblock
     CC=false npm ci
     node_takes_a_lock
 }
@@ -64,17 +53,18 @@ unpack_latest() {
 }
 
 @test "the wheel, with this system's pip and with the newest" {
-    CC=false follow python3
+    CC=false follow wheel
     python_takes_a_lock
     .venv/bin/pip install --upgrade pip
     .venv/bin/pip uninstall --yes ddblock
     echo "# $(.venv/bin/pip --version | cut -d ' ' -f 1,2)" >&3
-    CC=false follow python3
+    CC=false follow wheel
     python_takes_a_lock
 }
 
 @test "the requirements with markers name both wheels, and choose this machine's" {
-    sed -n "s#^ddblock @ [^ ]*/releases/download/#ddblock @ $URL/releases/download/#p" "$PROJECT/docs/install.md" >requirements
+    ln -s "$PROJECT/dist" vendor
+    grep '^\./vendor/' "$PROJECT/docs/install.md" >requirements
     [ "$(grep -cE '2014_(\w+)\.manylinux_2_17_\1\.whl .* platform_machine == "\1"$' requirements)" -eq 2 ]
     python3 -m venv .venv
     CC=false .venv/bin/pip install -r requirements
