@@ -426,13 +426,14 @@ TEST(a_log_that_is_gone_gives_no_locks)
     lock_id_destroy(id);
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
     struct temp_dir dir = {0};
     struct contract contract = {
         .name = "file", .open = open_file, .context = &dir, .forgets = true};
     int failed;
 
+    tests_refuse_arguments(argc, argv);
     temp_dir_make(&dir);
     failed = contract_run(&contract);
     temp_dir_remove(&dir);

@@ -59,9 +59,10 @@ TEST(releases_mind_the_kind)
     lock_id_destroy(closed);
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
     struct contract contract = {.name = "memory", .open = open_memory, .forgets = true};
 
+    tests_refuse_arguments(argc, argv);
     return contract_run(&contract);
 }

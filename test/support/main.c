@@ -5,6 +5,6 @@ int main(int argc, char **argv)
 {
     const char *slash = strrchr(argv[0], '/');
 
-    (void)argc;
+    tests_refuse_arguments(argc, argv);
     return tests_run(slash != NULL ? slash + 1 : argv[0], NULL);
 }
