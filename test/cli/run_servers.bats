@@ -1,6 +1,7 @@
 # run_servers.bats - PostgreSQL, nginx and gunicorn under "ddblock run --service", each through a normal end, a
 # deploy, a crash and a lost lock. They listen on sockets in the test's directory.
 
+load ../support/postgresql
 load helpers
 load keeper
 load programs
@@ -8,18 +9,11 @@ load programs
 TOOLS=$BATS_TEST_DIRNAME/../../build/tools # where scripts/test unpacks servers
 NEXT_OPTIONS=(--service)
 
-# PostgreSQL does not run as root.
-AS_USER=()
-[ "$EUID" -ne 0 ] || AS_USER=(setpriv --reuid=65534 --regid=65534 --clear-groups)
-
 setup_file() {
     create_table run_servers
     SHARED=$(mktemp -d /tmp/ddblock-test-XXXXXX)
     chmod 777 "$SHARED"
-    if [ -d "$TOOLS/usr/lib/postgresql" ]; then # that user may not be allowed to go there
-        (cd "$TOOLS" && cp -r --parents usr/lib/postgresql usr/share/postgresql "$SHARED")
-    fi
-    POSTGRES=$(find "$SHARED" /usr/lib/postgresql -name initdb -printf '%h\n' -quit 2>/dev/null || true)
+    POSTGRES=$(postgresql_programs "$SHARED")
     export SHARED POSTGRES
     cd /
     [ -z "$POSTGRES" ] || "${AS_USER[@]}" "$POSTGRES/initdb" --username=test --auth=trust --no-sync --locale=C \
