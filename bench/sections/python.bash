@@ -3,10 +3,10 @@
 
 # PYTHONDONTWRITEBYTECODE would make each start compile the modules.
 section_python() {
-    if [ ! -e build/venv/bench/installed.txt ] || ! has_npm || ! has_java; then
-        skipped 'python_dynamodb_lock, or DynamoDB Local and Java, are not installed'
+    if [ ! -e build/venv/bench/installed.txt ] || [ ! -e build/venv/ministack/installed.txt ] || ! has_npm; then
+        skipped 'python_dynamodb_lock or the emulators are not installed'
         return
     fi
-    env -u PYTHONDONTWRITEBYTECODE PYTHONPATH=build/release/bindings/python \
+    env -u PYTHONDONTWRITEBYTECODE DDBLOCK_TEST_EMULATOR=ministack PYTHONPATH=build/release/bindings/python \
         node test/support/engines.js "$LOGS/bench" build/venv/bench/bin/python bench/python.py
 }

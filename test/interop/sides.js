@@ -235,7 +235,7 @@ async function readItem(where, lock)
 function emulators()
 {
     return Object.entries({
-        "DynamoDB Local": process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT,
+        [process.env.DDBLOCK_TEST_EMULATOR]: process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT,
         dynalite: process.env.DDBLOCK_TEST_DYNALITE_ENDPOINT
     }).filter(([, endpoint]) => endpoint);
 }

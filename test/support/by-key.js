@@ -1,34 +1,39 @@
-/* dynoxide-by-key.js PROGRAM PORT - gives each access key and Region a dynoxide of its own. */
+/* by-key.js - a front that gives each access key and Region an emulator of its own. Tests that use the manual's
+ * table "locks" keep apart by their keys, and dynoxide has only one set of tables. */
 "use strict";
-const { spawn } = require("child_process");
+
+const { once } = require("events");
 const http = require("http");
-const net = require("net");
-const { answers } = require("./stalls.js");
+const { pipeline } = require("stream");
 
-const agent = new http.Agent({ keepAlive: true });
-const ports = new Map();
-
-async function start()
+/* Returns the front's endpoint. startOne(number) starts an emulator, and returns its endpoint. */
+async function frontByKey(startOne)
 {
-    const server = net.createServer();
-    await new Promise(resolve => server.listen(0, "127.0.0.1", resolve));
-    const { port } = server.address();
-    await new Promise(resolve => server.close(resolve));
-    const child = spawn("setpriv", ["--pdeathsig", "KILL", process.argv[2], "--host", "127.0.0.1", "--port", port],
-        { stdio: "ignore" });
-    while (!await answers(`http://127.0.0.1:${port}`))
+    const agent = new http.Agent({ keepAlive: true });
+    const endpoints = new Map();
+
+    async function forward(request, response)
     {
-        if (child.exitCode !== null) { return start(); }
-        await new Promise(resolve => setTimeout(resolve, 5));
+        const { method, headers, url: path } = request;
+        const key = String(/Credential=([^/]*)\/[^/]*\/([^/]*)/.exec(headers.authorization)?.slice(1));
+
+        if (!endpoints.has(key))
+        {
+            endpoints.set(key, startOne(endpoints.size));
+        }
+        const onward = http.request(await endpoints.get(key), { method, headers, path, agent });
+
+        onward.on("error", () => response.destroy());
+        onward.on("response", reply => pipeline(reply, response.writeHead(reply.statusCode, reply.headers), () => {}));
+        pipeline(request, onward, () => {});
     }
-    return port;
+
+    /* No idle connection is closed, since that could cross a request. */
+    const server = http.createServer({ keepAliveTimeout: 0, requestTimeout: 0 }, (request, response) =>
+        forward(request, response).catch(error => response.writeHead(500).end(error.message)));
+
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    return `http://127.0.0.1:${server.address().port}`;
 }
 
-http.createServer({ keepAliveTimeout: 0 }, async (request, response) =>
-{
-    const key = String(/Credential=([^/]*)\/[^/]*\/([^/]*)/.exec(request.headers.authorization)?.slice(1));
-    if (!ports.has(key)) { ports.set(key, start()); }
-    const { method, headers, url: path } = request;
-    request.pipe(http.request({ host: "127.0.0.1", port: await ports.get(key), method, headers, path, agent },
-        reply => reply.pipe(response.writeHead(reply.statusCode, reply.headers)))).on("error", () => response.destroy());
-}).listen(Number(process.argv[3]), "127.0.0.1");
+module.exports = { frontByKey };

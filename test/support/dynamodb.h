@@ -10,18 +10,18 @@
 /* A test that runs on both emulators, or only on the main emulator. Pass *state to table_open. */
 #define TEST_ON_BOTH_EMULATORS(function)                                                           \
     TEST_DECLARE(function)                                                                         \
-    TEST_ADD_ON_MAIN_EMULATOR(function)                                                           \
+    TEST_ADD_ON_MAIN_EMULATOR(function)                                                            \
     TEST_ADD(function##_on_dynalite, #function " on dynalite", function, NULL, NULL,               \
              "DDBLOCK_TEST_DYNALITE_ENDPOINT")                                                     \
     TEST_DEFINE(function)
 
-#define TEST_ON_MAIN_EMULATOR(function)                                                           \
+#define TEST_ON_MAIN_EMULATOR(function)                                                            \
     TEST_DECLARE(function)                                                                         \
-    TEST_ADD_ON_MAIN_EMULATOR(function)                                                           \
+    TEST_ADD_ON_MAIN_EMULATOR(function)                                                            \
     TEST_DEFINE(function)
 
-#define TEST_ADD_ON_MAIN_EMULATOR(function)                                                       \
-    TEST_ADD(function##_on_main_emulator, #function " on the main emulator", function, NULL, NULL,   \
+#define TEST_ADD_ON_MAIN_EMULATOR(function)                                                        \
+    TEST_ADD(function##_on_main_emulator, #function " on the main emulator", function, NULL, NULL, \
              "DDBLOCK_TEST_DYNAMODB_ENDPOINT")
 
 struct table {
