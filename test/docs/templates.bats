@@ -44,15 +44,18 @@ setup() {
         if (files.length !== 4 || used.size !== tool.Statement.length) throw files;' "$ROOT/templates"
 }
 
-@test "the systemd units are valid, and their commands work" {
-    local unit command
+@test "the systemd units are valid" {
+    local unit
+    command -v systemd-analyze >/dev/null || skip 'systemd is not installed'
     for unit in report.service nightly.service nightly.timer; do
         sed 's#/usr/local/bin/#/bin/#; s#/bin/ddblock#/bin/sh#' "$ROOT/examples/systemd/$unit" >"$unit"
-        if command -v systemd-analyze >/dev/null; then
-            run -0 systemd-analyze verify "./$unit"
-            [[ $output != *"$unit"* ]] # unknown fields are reported, and ignored
-        fi
+        run -0 systemd-analyze verify "./$unit"
+        [[ $output != *"$unit"* ]] # unknown fields are reported, and ignored
     done
+}
+
+@test "the commands of the systemd units work" {
+    local unit command
     for unit in report.service nightly.service; do
         command=$(sed -n 's#^ExecStart=/usr/local/bin/##p' "$ROOT/examples/systemd/$unit")
         command=${command/--table locks/--file locks.db}
