@@ -182,3 +182,42 @@ TEST(what_may_mend_a_fault)
     assert_true(!dynamodb_fault_may_be_clock(&keys) && dynamodb_fault_is_credentials(&keys));
     assert_true(!dynamodb_fault_may_be_clock(&unknown) && !dynamodb_fault_is_credentials(&unknown));
 }
+
+static struct dynamodb_reply local_reply(const char *type, const char *message)
+{
+    static char body[256];
+    struct dynamodb_reply reply;
+
+    (void)snprintf(body, sizeof(body), "{\"__type\":\"%s\",\"Message\":\"%s\"}", type, message);
+    assert_true(dynamodb_reply_read(bytes_from_string(body), &reply));
+    return reply;
+}
+
+/* Users run DynamoDB Local, but our tests do not. */
+TEST(the_spellings_of_dynamodb_local_are_understood)
+{
+    static const char *const about_keys[] = {
+        "One of the required keys was not given a value",
+        "The number of conditions on the keys is invalid",
+        "One or more parameter values were invalid: Type mismatch for key",
+        "One or more parameter values were invalid: Condition parameter type does not match schema "
+        "type",
+        "Query condition missed key schema element",
+    };
+    const char *invalid = "com.amazon.coral.validate#ValidationException";
+    struct dynamodb_reply reply;
+    ddblock_error error = {0};
+
+    for (size_t i = 0; i < sizeof(about_keys) / sizeof(about_keys[0]); i++) {
+        reply = local_reply(invalid, about_keys[i]);
+        assert_int_equal(dynamodb_fault_explain(&reply, &usual, &error), DDBLOCK_WRONG_SCHEMA);
+    }
+    reply = local_reply(invalid, "Something else");
+    assert_int_not_equal(dynamodb_fault_explain(&reply, &usual, &error), DDBLOCK_WRONG_SCHEMA);
+    reply = local_reply("com.amazonaws.dynamodb.v20120810#ResourceNotFoundException",
+                        "Cannot do operations on a non-existent table");
+    assert_int_equal(dynamodb_fault_explain(&reply, &usual, &error), DDBLOCK_NO_TABLE);
+    reply = local_reply("com.amazonaws.dynamodb.v20120810#ConditionalCheckFailedException",
+                        "The conditional request failed");
+    assert_true(dynamodb_fault_is_refusal(&reply));
+}
