@@ -86,3 +86,40 @@ TEST_WITH(releasing_a_lapsed_lock_names_the_failed_heartbeat, still_set_up, stil
     assert_int_equal(ddblock_release_within(lock, 0, &error), DDBLOCK_LOST);
     assert_non_null(strstr(error.message, ddblock_status_text(DDBLOCK_THROTTLED)));
 }
+
+static void fail_heartbeat(struct still *f, ddblock_status status, const char *message)
+{
+    fake_store_reply(&f->fake, 0, (struct outcome){.kind = OUTCOME_FAILED, .status = status});
+    strcpy(f->fake.replies[f->fake.replies_first].message, message);
+    turn(f);
+}
+
+/* A heartbeat is throttled. The next is sent with left_ms of the lease, and fails after took_ms. */
+static void expect_blame(struct still *f, int64_t left_ms, int64_t took_ms, const char *words)
+{
+    struct ddblock_lock *lock = acquire(f);
+    ddblock_error error = {0};
+
+    fake_host_pass_ms(&f->host, LEASE_MS / 2);
+    turn(f);
+    fail_heartbeat(f, DDBLOCK_THROTTLED, "throttling");
+    fake_host_pass_ms(&f->host, LEASE_MS / 2 - left_ms);
+    turn(f);
+    fake_host_pass_ms(&f->host, took_ms);
+    fail_heartbeat(f, DDBLOCK_UNAVAILABLE, "network");
+    fake_host_pass_ms(&f->host, left_ms);
+    ddblock_release_start(lock);
+    carry_out_all(f);
+    assert_int_equal(ddblock_release_within(lock, 0, &error), DDBLOCK_LOST);
+    assert_non_null(strstr(error.message, words));
+}
+
+TEST_WITH(a_heartbeat_that_the_lease_cuts_short_is_not_blamed, still_set_up, still_tear_down)
+{
+    struct still *f = *state;
+
+    f->client->config.regain = duration_from_ms(60000);
+    expect_blame(f, 400, 200, "throttling");
+    expect_blame(f, 400, 1, "network");
+    expect_blame(f, 3000, 1500, "network");
+}

@@ -59,6 +59,7 @@ struct task {
     struct request *request; /* queued or pending; NULL if there is none, or no memory */
     uint8_t queue;           /* the enum queue that the last request was put in */
     bool submitted;          /* that request was submitted to the backend */
+    bool cut_short;          /* the last reply is a timeout that the lease's end has caused */
     bool wants_wake;         /* the backend should wake it when the holder releases or dies */
     bool release_delayed;    /* it will retry a release */
     uint32_t retry_cost;     /* what its last failure took from the retry quota */

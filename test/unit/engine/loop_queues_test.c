@@ -109,6 +109,21 @@ TEST(failures_use_up_the_quota_of_their_kind_only)
     loop_finish(&w.loop);
 }
 
+TEST(a_conflict_between_regions_neither_costs_nor_refunds)
+{
+    static struct world w;
+
+    world_open(&w, DDBLOCK_UNAVAILABLE);
+    ask(&w, false, 30);
+    w.outcome.collided = true;
+    ask(&w, false, 50);
+    assert_int_equal(w.task.failures, 50);
+    w.outcome.collided = false;
+    ask(&w, false, 50);
+    assert_int_equal(w.task.failures, 5);
+    loop_finish(&w.loop);
+}
+
 TEST(throttling_costs_less)
 {
     static struct world w;
