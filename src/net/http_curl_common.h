@@ -23,9 +23,6 @@ void http_curl_init(void);
  * instead. If the default or system file cannot be read, SSL_CERT_FILE can name another. */
 const char *http_curl_ca_file(const char *ca_file);
 
-/* Whether the environment names a proxy whose URL begins with this prefix. */
-bool http_curl_has_proxy(const char *prefix);
-
 /* The certificates that connections trust. */
 struct http_curl_trust {
     struct ca_bundle bundle;
@@ -35,9 +32,9 @@ struct http_curl_trust {
 };
 
 /* Call it after http_curl_init(). ca_file is not copied; NULL means the system's CA file
- * and the runtime's certificates. False if there is no memory. */
+ * and the runtime's certificates. proxy is a URL or NULL. False if there is no memory. */
 bool http_curl_trust_init(struct http_curl_trust *trust, const char *ca_file,
-                          struct ca_runtime runtime, bool no_proxy);
+                          struct ca_runtime runtime, const char *proxy);
 
 void http_curl_trust_finish(struct http_curl_trust *trust);
 
@@ -49,7 +46,7 @@ curl_socket_t http_curl_open_socket(void *user, curlsocktype purpose,
                                     struct curl_sockaddr *address);
 
 /* Creates a multi handle whose cleanup does not wait for a getaddrinfo() that hangs. Returns NULL
- * if there is no memory. */
+ * if there is no memory, or with libcurl 8.23 no descriptor. */
 CURLM *http_curl_multi_init(void);
 
 /* Allows only HTTP/1.1 over http and https, without redirects or signals. False if there is no

@@ -10,8 +10,8 @@
 
 struct http_origin {
     struct url url;
-    char *ca_file; /* NULL: libcurl's default */
-    bool no_proxy; /* the environment names no proxy */
+    char *ca_file;          /* NULL: libcurl's default */
+    char *proxy_exemptions; /* NULL: the environment names no proxy */
     struct http_curl_trust trust;
     struct http_curl_sockets sockets;
     struct router router;
