@@ -9,8 +9,8 @@
 
 int http_case_without_proxies(void **state)
 {
-    static const char *const proxies[] = {"http_proxy",  "https_proxy", "all_proxy",
-                                          "HTTPS_PROXY", "ALL_PROXY",   "no_proxy"};
+    static const char *const proxies[] = {"http_proxy", "https_proxy", "all_proxy", "HTTPS_PROXY",
+                                          "ALL_PROXY",  "no_proxy",    "NO_PROXY"};
 
     (void)state;
     for (size_t i = 0; i < sizeof(proxies) / sizeof(proxies[0]); i++) {

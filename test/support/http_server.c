@@ -230,13 +230,14 @@ static void *server_run(void *user)
     }
 }
 
-static void start_listening(struct http_server *server)
+static void start_listening(struct http_server *server, const char *host, uint16_t port)
 {
-    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(port)};
     socklen_t size = sizeof(address);
 
     server->listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (server->listener < 0 ||
+    if (server->listener < 0 || inet_pton(AF_INET, host, &address.sin_addr) != 1 ||
+        setsockopt(server->listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)) != 0 ||
         bind(server->listener, (const struct sockaddr *)&address, sizeof(address)) != 0 ||
         listen(server->listener, CONNECTIONS_MAX) != 0 ||
         getsockname(server->listener, (struct sockaddr *)&address, &size) != 0) {
@@ -246,6 +247,12 @@ static void start_listening(struct http_server *server)
 }
 
 struct http_server *http_server_start(const struct http_server_options *options)
+{
+    return http_server_start_at(options, "127.0.0.1", 0);
+}
+
+struct http_server *http_server_start_at(const struct http_server_options *options,
+                                         const char *host, uint16_t port)
 {
     struct http_server *server = calloc(1, sizeof(*server));
     sigset_t all;
@@ -264,7 +271,7 @@ struct http_server *http_server_start(const struct http_server_options *options)
             abort();
         }
     }
-    start_listening(server);
+    start_listening(server, host, port);
     /* Its threads, but not those of the test, are kept from SIGPIPE. */
     (void)sigfillset(&all);
     (void)pthread_sigmask(SIG_SETMASK, &all, &old);

@@ -35,6 +35,10 @@ struct http_server;
 
 struct http_server *http_server_start(const struct http_server_options *options);
 
+/* The same at another IPv4 address of the loopback. Port 0 means a free one. */
+struct http_server *http_server_start_at(const struct http_server_options *options,
+                                         const char *host, uint16_t port);
+
 /* Stops it and closes its connections. */
 void http_server_stop(struct http_server *server);
 

@@ -13,6 +13,7 @@
  *     expire ID          these keys are expired from now on. Answer: ok
  *     clock SECONDS      its clock is wrong by this much, and so are its Date headers. Answer: ok
  *     answer STATUS JSON the next request with a valid signature gets this answer. Answer: ok
+ *     reset N            the next N requests lose their connection instead of being answered. Answer: ok
  *     throttle N MS      the next N requests are throttled, with this x-amz-retry-after. Answer:
  * ok */
 "use strict";
@@ -33,6 +34,7 @@ const emulator = new URL(process.argv[2]);
 const keys = JSON.parse(process.argv[3]);
 const pem = process.argv[4];
 const scripted = [];
+let resets = 0;
 let verified = 0;
 let refused = 0;
 let clockSeconds = 0;
@@ -142,6 +144,11 @@ function handle(request, response)
             return;
         }
         verified++;
+        if (resets-- > 0)
+        {
+            response.destroy();
+            return;
+        }
         if (scripted.length > 0)
         {
             answer(response, scripted.shift());
@@ -168,6 +175,9 @@ function command(line)
         return "ok";
     case "answer":
         scripted.push({ status: Number(first), body: rest.join(" ") });
+        return "ok";
+    case "reset":
+        resets = Number(first);
         return "ok";
     case "throttle":
         for (let i = 0; i < Number(first); i++)

@@ -66,6 +66,22 @@ TEST_WITH(a_failed_lookup_is_repeated_only_while_the_answer_is_wanted, open_book
     assert_true(instant_is_never(address_book_due(&book)));
 }
 
+TEST_WITH(lookups_slow_down_once_they_have_failed_for_ten_seconds, open_book, close_book)
+{
+    for (int start = 0; start <= 60000; start += 60000) { /* an answer begins the count anew */
+        address_book_ask(&book, at(start), INSTANT_NEVER);
+        for (int ms = start; ms < start + 15000;) {
+            resolver_end_lookup("none", &waker);
+            assert_int_equal(address_book_step(&book, at(ms)), ADDRESS_NOT_FOUND);
+            ms += ms < start + 10000 ? 250 : 1000;
+            assert_int_equal(address_book_due(&book).ns, at(ms).ns);
+            (void)address_book_step(&book, at(ms));
+        }
+        resolver_end_lookup("192.0.2.1", &waker);
+        (void)address_book_step(&book, at(start + 15000));
+    }
+}
+
 TEST_WITH(lookups_that_hang_start_a_second_apart_and_five_at_most, open_book, close_book)
 {
     for (int ms = 0; ms < 60000; ms++) {

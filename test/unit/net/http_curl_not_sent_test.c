@@ -78,6 +78,37 @@ TEST(no_descriptor_is_left)
     http_case_close(&c);
 }
 
+/* In libcurl 8.23, curl_multi_init() fails then. */
+TEST(opening_and_fetching_without_descriptors_do_not_blame_the_memory)
+{
+    const struct http_curl_options options = {.url = "http://127.0.0.1:1", .max_connections = 1};
+    struct url url;
+    const struct http_fetch request = {.method = "GET",
+                                       .url = &url,
+                                       .path = "/",
+                                       .connect_timeout_ms = PATIENCE_MS,
+                                       .timeout_ms = PATIENCE_MS};
+    struct http_case c = {0};
+    struct http_client *second = NULL;
+    struct http_fetched fetched;
+    struct buffer body = {0};
+    struct rlimit before;
+    ddblock_error errors[2] = {0};
+
+    http_case_open_client(&c, options.url, NULL); /* this loads libcurl */
+    assert_null(url_parse(bytes_from_string(options.url), &url));
+    assert_int_equal(getrlimit(RLIMIT_NOFILE, &before), 0);
+    assert_int_equal(setrlimit(RLIMIT_NOFILE, &(struct rlimit){3, before.rlim_max}), 0);
+    (void)http_curl_open(&options, &second, &errors[0]);
+    (void)http_fetch(&request, &fetched, &body, &errors[1]);
+    assert_int_equal(setrlimit(RLIMIT_NOFILE, &before), 0);
+    for (size_t i = 0; i < 2; i++) {
+        assert_int_equal(errors[i].status, DDBLOCK_UNAVAILABLE);
+        assert_non_null(strstr(errors[i].message, "descriptor"));
+    }
+    http_case_close(&c);
+}
+
 TEST(nobody_listens)
 {
     struct http_case c = {0};
