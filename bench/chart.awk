@@ -1,4 +1,4 @@
-# chart.awk - draws the README's tables of figures as SVG. Each table is a band, with a panel for each of its rows and a
+# chart.awk - draws tables of figures as the README's SVG. Each table is a band, with a panel for each of its rows and a
 # bar for each client. The lines of text below the tables, which give the conditions, stand below the bands.
 # It has its own background, which is light or dark as the reader prefers.
 BEGIN {

@@ -226,7 +226,7 @@ headline_costs() {
     row_of_clients 'CPU to acquire and release, once connected' cycle-cycles 1 µs
 }
 
-# The README's tables, from the sections start, cycle and handoff. The chart also shows the lines below them.
+# The tables for the README's chart, from the sections start, cycle and handoff. The chart also shows the lines below them.
 headlines() {
     headline_costs
     echo
@@ -235,7 +235,7 @@ headlines() {
     row_of_clients 'handoff after a wait of 13 to 39 s' handoff-next-long 2 s 1000
     cat <<END
 
-Measured over HTTPS to a stand-in on loopback, not DynamoDB, on $(nproc) cores and with a lease of 10 s.
+ddblock $VERSION, measured over HTTPS to a stand-in on loopback, not DynamoDB, on $(nproc) cores and with a lease of 10 s.
 A handoff is the median time from a release until a waiter has the lock. ddblock polls every 250 ms at first,
 and slows to 750 ms. The packages for Java and Go poll every second, and the one for Node.js every 10 s.
 In the short wait, ddblock uses $(figure handoff-next-ours 5) read units a second. Polling every second, it uses \

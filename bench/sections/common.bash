@@ -112,7 +112,7 @@ has_go_client() {
 title() {
     case $1 in
     ours) echo 'ddblock' ;;
-    released) echo 'ddblock, download' ;;
+    released) echo 'ddblock, self-contained' ;;
     slow) echo 'ddblock, poll period 1 s' ;;
     npm) echo 'dynamodb-lock-client 0.7.3 for Node.js' ;;
     java) echo 'dynamodb-lock-client 1.4.0 for Java' ;;

@@ -14,3 +14,14 @@ chart() {
 @test "the other clients have the names of their packages" {
     [[ $(chart 1 2 3 4) == *'>a for A<'*'>b for B<'*'>c for C<'* ]]
 }
+
+@test "the README's chart has the figures of performance.md, and their conditions" {
+    local docs=$BATS_TEST_DIRNAME/../../docs figures figure
+    mapfile -t figures < <(sed -n 's/.*class="figure">\(.*\)<.*/\1/p' "$docs/figures.svg")
+    [ "${#figures[@]}" -ge 20 ]
+    for figure in "${figures[@]}"; do
+        grep -F "| $figure |" "$docs/performance.md"
+    done
+    grep -q 'from source' "$docs/figures.svg"
+    grep -q 'not DynamoDB' "$docs/figures.svg"
+}
