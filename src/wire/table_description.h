@@ -14,6 +14,7 @@ struct table_description {
     char status[48]; /* such as "ACTIVE"; the longest status has 35 characters */
     struct table_key partition;
     struct table_key sort;
+    bool deletion_protection;
     bool on_demand;
     int64_t write_units; /* provisioned units per second; -1 if unknown */
     bool replicated;     /* a global table */

@@ -29,6 +29,21 @@ field() {
     [[ $output != *wrong* ]]
 }
 
+@test "create: --if-not-exists warns of each setting that an existing table does not get" {
+    use_endpoint
+    table create "$TABLE"
+    run -0 --separate-stderr table create --if-not-exists --deletion-protection --tag a=b "$TABLE"
+    [ "$output" = "table $TABLE is active" ]
+    [[ $stderr == *'--deletion-protection was not applied'*'--tag was not applied'* ]]
+    run -0 table create --if-not-exists "$TABLE"
+    [ "$output" = "table $TABLE is active" ]
+
+    run -0 table create --if-not-exists --deletion-protection --tag a=b "$TABLE-new"
+    [ "$output" = "table $TABLE-new is active" ]
+    run -0 table create --if-not-exists --deletion-protection "$TABLE-new"
+    [ "$output" = "table $TABLE-new is active" ]
+}
+
 @test "create: of many that start at once, one creates the table" {
     use_endpoint
     local jobs=() job

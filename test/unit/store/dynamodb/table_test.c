@@ -25,6 +25,7 @@ struct world {
     struct fake_http *http;
     struct dynamodb_link link;
     struct dynamodb_table table;
+    struct table_unapplied unapplied;
     ddblock_error error;
 };
 
@@ -91,9 +92,10 @@ static ddblock_status play(struct world *w, ddblock_table_options options,
     for (; script[count].operation != NULL; count++) {
         fake_http_answer_body(w->http, count, script[count].status, script[count].body);
     }
-    status = dynamodb_table_make(
-        &w->link, &w->table, &options,
-        instant_add(clock_now_faked(), duration_from_ms(options.timeout_ms)), &w->error);
+    status =
+        dynamodb_table_make(&w->link, &w->table, &options,
+                            instant_add(clock_now_faked(), duration_from_ms(options.timeout_ms)),
+                            &w->unapplied, &w->error);
     assert_int_equal(w->http->sent_count, count);
     for (size_t i = 0; i < count; i++) {
         assert_string_equal(strchr(w->http->sent[i].target, '.') + 1, script[i].operation);
@@ -136,6 +138,27 @@ TEST(an_unfinished_table_is_described)
            DDBLOCK_PENDING, "is active, point-in-time recovery is not confirmed; repeat");
     expect(NEW, SCRIPT(MISSING, CREATED("CREATING"), REFUSED("DescribeTable", "AccessDenied")),
            DDBLOCK_DENIED, "exists, but is not known to be usable; repeat");
+}
+
+static void expect_unapplied(const struct exchange *script, bool unapplied)
+{
+    const ddblock_tag tag = {"team", "locks"};
+    ddblock_table_options options = ANY;
+    struct world w;
+
+    options.deletion_protection = 1;
+    options.tags = &tag;
+    options.tag_count = 1;
+    assert_int_equal(play(&w, options, script), DDBLOCK_OK);
+    assert_int_equal(w.unapplied.deletion_protection, unapplied);
+    assert_int_equal(w.unapplied.tags, unapplied);
+    dynamodb_link_close(&w.link, false);
+}
+
+TEST(settings_are_not_applied_if_somebody_else_creates_the_table_first)
+{
+    expect_unapplied(SCRIPT(MISSING, IN_USE, IS("ACTIVE")), true);
+    expect_unapplied(SCRIPT(MISSING, FAILED("CreateTable"), IN_USE, IS("ACTIVE")), false);
 }
 
 TEST(a_usable_table_is_not_waited_for)
