@@ -79,7 +79,7 @@ runs_once() {
     end_holder
     wait_until once "$LOCK" -- true # the lock is free once the holder's job has gone too
     run -0 once -v "$LOCK" -- true
-    [[ $output == *'is done' ]]
+    [[ $output == *'is done; --again runs it anyway' ]]
     run -0 once --json-log "$LOCK" -- true
     [[ $output == *'"event":"done"'* ]]
 }
