@@ -11,8 +11,7 @@ void cells_add_lock(struct grid *grid, const struct listed *lock, const char *st
                     bool alarm);
 
 /* Adds the owner's cell. line_width is the width of the terminal, or 0 if the output is not a
- * terminal. On a terminal, a default owner is shown without the name and version of its library. A
- * narrow terminal also omits the user if the owner includes a process id. */
+ * terminal. On a terminal, the owner is that of holder_short_owner. */
 void cells_add_owner(struct grid *grid, const ddblock_info *info, size_t line_width);
 
 /* True if nobody holds the lock. */

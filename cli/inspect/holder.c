@@ -1,23 +1,71 @@
 /* holder.c - describes the holder of a lock, and its queue. */
 #include "inspect/holder.h"
 
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdio.h>
 
 #include "base/clock.h"
 #include "conventions/liveness.h"
+#include "inspect/paused.h"
+#include "output/columns.h"
 
-char *holder_text(char *target, size_t size, const ddblock_info *holder)
+enum { WIDE_TERMINAL = 100, OWNER_COLUMNS_MIN = 16 };
+
+const char *holder_short_owner(const ddblock_info *info, size_t line_width)
 {
-    char owner[ESCAPED_SIZE];
+    const char *owner = info->owner;
+    bool is_ours = fnmatch("ddblock@*_*@*]", owner, 0) == 0;
 
-    (void)escape_string(owner, sizeof(owner), holder->owner[0] != '\0' ? holder->owner : "unknown");
+    if (info_is_pause(info)) {
+        return pause_author(info);
+    }
+    if (is_ours && line_width < WIDE_TERMINAL) {
+        return strrchr(owner, '@') + 1;
+    }
+    return is_ours || fnmatch("dynamodb-lock-client*@*_*@*", owner, 0) == 0 ? strchr(owner, '_') + 1
+                                                                            : owner;
+}
+
+static char *escape_owner(char target[ESCAPED_SIZE], const char *owner)
+{
+    return escape_string(target, ESCAPED_SIZE, owner[0] != '\0' ? owner : "unknown");
+}
+
+static char *with_token(char *target, size_t size, const char *owner, const ddblock_info *holder)
+{
     if (holder->fencing_token != 0) {
         (void)snprintf(target, size, "%s (token %" PRIu64 ")", owner, holder->fencing_token);
     } else {
         (void)snprintf(target, size, "%s (fail-closed)", owner);
     }
     return target;
+}
+
+char *holder_text(char *target, size_t size, const ddblock_info *holder)
+{
+    char owner[ESCAPED_SIZE];
+
+    return with_token(target, size, escape_owner(owner, holder->owner), holder);
+}
+
+char *holder_short_text(char *target, size_t size, const ddblock_info *holder, size_t line_width,
+                        size_t reserved)
+{
+    size_t room =
+        line_width > reserved + OWNER_COLUMNS_MIN ? line_width - reserved : OWNER_COLUMNS_MIN;
+    char owner[ESCAPED_SIZE];
+    char fitted[COLUMNS_SIZE];
+
+    (void)escape_owner(owner, holder_short_owner(holder, line_width));
+    return with_token(target, size, columns_shorten(fitted, owner, room), holder);
+}
+
+int64_t holder_held_ms(const ddblock_info *holder, int64_t now_unix_ms)
+{
+    int64_t since_ms = ddblock_info_held_since(holder);
+
+    return since_ms >= 0 ? now_unix_ms - since_ms : -1;
 }
 
 char *queue_text(char target[QUEUE_TEXT_SIZE], int count)

@@ -12,6 +12,19 @@ enum { HOLDER_TEXT_SIZE = ESCAPED_SIZE + 64 };
 /* Writes the holder: "alice@host (token 7)". The owner is escaped. Returns target. */
 char *holder_text(char *target, size_t size, const ddblock_info *holder);
 
+/* Returns the owner for a terminal of this width, not escaped. A default owner loses the name and
+ * version of its library. A narrow terminal also omits the user if there is a process id. */
+const char *holder_short_owner(const ddblock_info *info, size_t line_width);
+
+/* As holder_text, but with the short owner. That loses its middle if it would leave fewer than
+ * reserved columns for the rest of the line. */
+char *holder_short_text(char *target, size_t size, const ddblock_info *holder, size_t line_width,
+                        size_t reserved);
+
+/* Returns how long the holder has had the lock, by the time that "show" prints. The result is
+ * negative if the holder recorded no time, or one that is ahead of our clock. */
+int64_t holder_held_ms(const ddblock_info *holder, int64_t now_unix_ms);
+
 enum { QUEUE_TEXT_SIZE = 24 };
 
 /* Writes a number of waiters: "3", or "24 or more". Returns target. */

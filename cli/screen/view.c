@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "inspect/cells.h"
+#include "inspect/holder.h"
 #include "inspect/job_state.h"
 #include "inspect/paused.h"
 #include "output/columns.h"
@@ -162,13 +163,17 @@ static void add_held_time(const struct picture *picture, struct grid *grid, size
 {
     char duration[DURATION_TEXT_SIZE];
     char text[DURATION_TEXT_SIZE + 8] = "";
+    const struct view *view = picture->view;
+    int64_t ms = holder_held_ms(&view->locks->locks[index].info, picture->now_unix_ms);
+    bool began_earlier = false;
 
-    if (picture->view->holds != NULL) {
-        const struct view_hold *hold = &picture->view->holds[index];
-        int64_t ms = duration_to_ms(instant_until(hold->since, picture->now));
-
+    if (ms < 0 && view->holds != NULL) {
+        ms = duration_to_ms(instant_until(view->holds[index].since, picture->now));
+        began_earlier = view->holds[index].began_earlier;
+    }
+    if (ms >= 0) {
         (void)snprintf(text, sizeof(text), "%s%s", ms < 1000 ? "0 s" : duration_short(duration, ms),
-                       hold->began_earlier ? "+" : "");
+                       began_earlier ? "+" : "");
     }
     grid_add(grid, text);
 }

@@ -13,7 +13,7 @@ struct view_change {
     char sentence[VIEW_CHANGE_SIZE];
 };
 
-/* How long a holder has had its lock. The item does not say, so this is what was observed. */
+/* How long a holder was seen to have its lock. It is shown if the item does not say. */
 struct view_hold {
     struct instant since; /* when the holder was first seen */
     bool began_earlier;   /* the holder had the lock before the first read */
