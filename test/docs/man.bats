@@ -29,8 +29,10 @@ options_of_help() {
     sed -nE 's/^  (-(.), |    )--([a-z-]+) ?([^ ]*).*/\2 \3 \4/p' | sed 's/ *$//' | sort -u
 }
 
+# A page that refers to the common options has those of ddblock(1) too.
 options_of_page() {
-    sed -nE 's/^\.It (Fl (.) , )?Fl -([a-z-]+)( Ar (.*))?$/\2 \3 \5/p' "$1" | sed 's/ *$//' | sort -u
+    ! grep -q '^describes the common options' "$1" || set -- "$1" "$MAN/ddblock.1"
+    sed -nE 's/^\.It (Fl (.) , )?Fl -([a-z-]+)( Ar (.*))?$/\2 \3 \5/p' "$@" | sed 's/ *$//' | sort -u
 }
 
 # The numbers that stand after "Exit status:".
@@ -64,7 +66,7 @@ same() {
     local words='after taking over from a dead holder, wait this long before starting'
     [[ $(help_of run | tr -s ' \n' ' ') == *"$words; default 0"* ]]
     [[ $(mandoc -T html "$MAN/ddblock-run.1" | tr -s ' \n' ' ') == *"${words^}. The default is 0."* ]]
-    [[ $(mandoc -T html "$MAN/ddblock-run.1" | tr -s ' \n' ' ') == *"region. The default is "*AWS_DEFAULT_REGION* ]]
+    [[ $(mandoc -T html "$MAN/ddblock.1" | tr -s ' \n' ' ') == *"region. The default is "*AWS_DEFAULT_REGION* ]]
 }
 
 @test "every command has a page, and every page a subject" {
