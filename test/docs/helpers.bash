@@ -40,7 +40,8 @@ sessions() {
 # Replaces what differs from one run to the next: times, owners, and the slot that a command gets.
 alike() {
     sed -E 's/[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z/TIME/; s/[0-9]+ m?s\b/DURATION/g
-            s/ddblock@[0-9.]+_[^]]*]/OWNER/; s/^worker [123]$/worker N/; s/ 36[56]d / YEAR /; s/  +/ /g'
+            s/ddblock@[0-9.]+_[^]]*]/OWNER/; s/by [^ @]+@[^ ]+]/by SHORT_OWNER/
+            s/^worker [123]$/worker N/; s/ 36[56]d / YEAR /; s/  +/ /g'
 }
 
 # session: what the terminal would show after typing the lines of standard input that begin with "$ ". It leaves out

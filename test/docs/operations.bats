@@ -17,6 +17,7 @@ setup() {
 }
 
 teardown() {
+    [ ! -S socket ] || tmux -S socket kill-server
     [ -z "${holder:-}" ] || kill "$holder" 2>/dev/null || true
 }
 
@@ -44,7 +45,7 @@ any_token() {
     in_time test -e runs
     diff <(shown | sed -n '/^\$ ddblock show/,/^held since/p' | sed 1d | any_token) \
         <(typed '$ ddblock show' | any_token)
-    [ "$(shown | grep -c '^\$ ')" -eq 7 ] # the next test and runbook.bats have the others
+    [ "$(shown | grep -c '^\$ ')" -eq 11 ] # the next test and runbook.bats have the others
 }
 
 @test "the list finds a held slot that show does not" {
@@ -58,6 +59,24 @@ any_token() {
     [[ $output != *held* ]]
     run -0 typed '$ ddblock list --held'
     [[ $output == *deploy/2*held* ]]
+}
+
+any_time() {
+    sed -E 's/ +$//; s/^[0-9:]{8}/TIME/; s/ +[0-9]+ +[0-9]+ [hs]  (█|░)+ +(< )?[0-9]+ s / TOKEN HELD HEARTBEAT/'
+}
+
+screen_is_as_shown() {
+    diff <(block docs/operations.md HEARTBEAT text | any_time) <(tmux -S socket capture-pane -p | head -n 4 | any_time)
+}
+
+@test "watch has the screen that the page shows" {
+    command -v tmux >/dev/null || skip 'tmux is not installed'
+    use_dynamodb
+    ddblock table create locks
+    LC_ALL=C.UTF-8 tmux -S socket -f /dev/null new-session -d -x 80 -y 24 \
+        ddblock run --table locks --owner 'ddblock@1.0.0_root@db1[4711]' backup -- \
+        ddblock run --table locks --owner 'ddblock@1.0.0_root@web2[902]' report -- ddblock watch --table locks 3>&-
+    in_time screen_is_as_shown
 }
 
 @test "the tool is replaced while it runs" {

@@ -5,163 +5,82 @@
 bats_require_minimum_version 1.5.0
 
 load helpers
+load runbook
 
 setup() {
     without_configuration
-    install_tool
-    new_table
-    export DDBLOCK_TABLE=locks
-    touch tokens
-    # work NAME hangs until NAME.end exists. The kernel's lock on a file shows whether other work is running.
-    cat >bin/work <<'SH'
-#!/bin/sh
-exec 9>>resource
-flock --nonblock 9 || touch overlap
-[ "${DDBLOCK_FENCING_TOKEN:-0}" = 0 ] || echo "$DDBLOCK_FENCING_TOKEN" >>tokens
-touch "$1.runs"
-until [ -e "$1.end" ]; do sleep 0.1 9>&-; done
-SH
-    cat >bin/with-run <<'SH'
-#!/bin/bash
-exec ddblock run "${@:2}" backup -- work "$1"
-SH
-    cat >bin/with-acquire <<'SH'
-#!/bin/bash -e
-trap 'ddblock release --hold-file "$1.hold"' EXIT
-token=$(ddblock acquire --hold-file "$1.hold" "${@:2}" backup)
-DDBLOCK_FENCING_TOKEN=$token work "$1"
-SH
-    chmod +x bin/*
+    prepare_jobs
 }
 
 teardown() {
-    local name
-    for name in first next; do
-        [ -e "$name.group" ] || continue
-        kill -KILL -- "-$(<"$name.group")" 2>/dev/null || true
-        [ ! -e "$name.hold" ] || ddblock release --hold-file "$name.hold" || true
+    end_jobs
+}
+
+@test "a run that hangs, with a step under timeout or setsid" {
+    for WRAPPER in 'timeout 1h' setsid; do
+        contend run
+        end_run
+        finish next
     done
-    if [ -e overlap ] || ! sort --check --numeric-sort --unique tokens; then
-        echo "BROKEN PROMISE: two jobs overlapped, or a token did not rise: $(xargs <tokens)"
-        return 1
-    fi
 }
 
-# Each call of use_dynamodb gives an account without tables.
-new_table() {
-    use_dynamodb
-    both follow 'ddblock table create'
-}
-
-# start run|acquire NAME OPTION…: starts a job in a process group of its own.
-start() {
-    setsid "with-$1" "${@:2}" --verbose 2>"$2.log" 3>&- &
-    echo $! >"$2.group"
-}
-
-# finish NAME: lets the job end. It must have kept its lock.
-finish() {
-    in_time test -e "$1.runs"
-    touch "$1.end"
-    wait "$(<"$1.group")"
-    rm "$1.group"
-}
-
-# contend run|acquire OPTION…: one job hangs, the next one waits, and the operators note what show prints.
-contend() {
-    start "$1" first "${@:2}"
-    in_time test -e first.runs
-    start "$1" next "${@:2}"
-    in_time grep -q 'waiting for' next.log
-    group=$(<first.group)
-    note_holder
-}
-
-note_holder() {
-    ddblock show backup >noted
-    owner=$(sed -n 's/^owner  *//p' noted)
-    token=$(sed -n 's/^token  *//p' noted)
-    process=$(sed -n 's/^owner.*\[\([0-9]*\)]$/\1/p' noted)
-}
-
-# command_of START: the page's first command that begins so, with the noted values in place of the example's.
-command_of() {
-    local line
-    line=$(grep -m 1 -oP "(\\$ |\`)\\K$1[^\`]*" "$ROOT/docs/operations.md") || return
-    sed "s/ 1207 / ${token:-} /; s/ 4711$/ ${process:-}/; s/GROUP/${group:-}/; s/'ddblock@.*'/'${owner:-}'/" <<<"$line"
-}
-
-# follow START OPTION…: runs that command.
-follow() {
-    local line
-    line=$(command_of "$1") && bash -c "$line ${*:2}"
-}
-
-# both COMMAND…: runs it twice at once. The slower operator may find nothing left to do.
-both() {
-    local other status=0
-    "$@" 3>&- &
-    other=$!
-    "$@" || status=$?
-    wait "$other" || [ "$status" -eq 0 ]
-}
-
-# end_first run|acquire: step 2 of "Freeing a lock".
-end_first() {
-    if [ "$1" = run ]; then
-        both follow 'kill 4711'
-    else
-        both follow 'kill -KILL'
-    fi
-    wait "$group" || true
-    [ "$1" = run ] || flock --wait 60 resource true
-}
-
-# break_first token|owner: step 3.
-break_first() {
-    both follow "ddblock break --yes --if-$1" || ! ddblock show backup | grep -F "$owner"
-    in_time test -e next.runs
-    run -75 follow "ddblock break --yes --if-$1"
+@test "a fail-closed run whose step ignores SIGTERM" {
+    WRAPPER='timeout 1h env --ignore-signal=TERM'
+    contend run --fail-closed --max-hold 1h --grace 100ms
+    follow 'kill 4711'
+    in_time grep -q 'is kept until' first.log
+    run ! is_done
+    sleep 0.3 # a signal within 250 ms is not a second one
+    end_run
     finish next
 }
 
-@test "freeing the fail-open lock of a run" {
-    contend run
-    end_first run
-    break_first token
-}
-
-@test "freeing the fail-closed lock of a run" {
-    contend run --fail-closed
-    end_first run
-    break_first owner
-}
-
-@test "freeing the fail-open lock of an acquire" {
-    contend acquire
-    end_first acquire
-    break_first token
-}
-
-@test "freeing the fail-closed lock of an acquire" {
-    contend acquire --fail-closed
-    end_first acquire
-    break_first owner
-}
-
-@test "freeing the lock of a run that is stopped" {
+@test "a run that is stopped" {
     contend run --fail-closed
     kill -STOP "$process"
     both follow 'kill 4711'
+    run ! is_done
+    follow 'ps -f' | grep ' T'
     both follow 'kill -CONT'
-    wait "$group" || true
+    await_done
+    finish next
+}
+
+@test "a script whose death frees the lock, with a step under timeout or setsid" {
+    export WHILE_PID=yes
+    for WRAPPER in 'timeout 1h' setsid 'setsid -fw timeout 1h'; do
+        contend acquire
+        end_script
+        break_first token
+    done
+}
+
+@test "a script with a fail-closed lock, whose owner's process is gone" {
+    WRAPPER='timeout 1h'
+    contend acquire --fail-closed
+    run ! follow 'ps -f'
+    end_script
     break_first owner
 }
 
-@test "freeing the fail-closed lock of a run that has died" {
+@test "without a waiter, the reader is done when the lock is free" {
+    hang run
+    end_run
+    hang acquire
+    end_script
+    token=999 run -75 follow 'ddblock break --yes --if-token'
+    run ! is_done
+    follow 'ddblock break --yes --if-token'
+    is_done
+}
+
+@test "a dead fail-closed holder" {
+    WRAPPER='setsid timeout 1h'
     contend run --fail-closed
+    run ! nothing_is_left
     kill -KILL "$process"
-    flock --wait 60 resource true
+    in_time nothing_is_left
+    run ! is_done
     break_first owner
 }
 
@@ -180,9 +99,10 @@ break_if_same_time() {
 
 @test "freeing a fail-closed lock with a fixed owner" {
     contend acquire --fail-closed --owner ci
-    end_first acquire
+    end_script
     break_if_same_time
     in_time test -e next.runs
+    is_done
     run -75 break_if_same_time
     finish next
 }

@@ -36,7 +36,7 @@ function clockAt(time)
 async function newTable(t)
 {
     const name = `trouble-${crypto.randomUUID()}`;
-    const table = {};
+    const table = { name };
     const { env } = await tap(t, ENDPOINT, (_, parameters, send) => table.refusal?.(parameters) ?? send(parameters));
 
     table.start = (line, variables) =>
@@ -44,9 +44,9 @@ async function newTable(t)
     table.says = async (line, variables) => (await table.start(line, variables).ended).output;
     table.runs = async options => assert.match(await table.says(`run ${options} job -- echo ran`), /^ran$/m);
     /* Starts a job that runs until its standard input is closed. */
-    table.hold = async options =>
+    table.hold = async (options, command = "cat") =>
     {
-        const holder = table.start(`run ${options} job -- cat`);
+        const holder = table.start(`run ${options} job -- ${command}`);
 
         t.after(() => holder.kill());
         holder.stdin.write("started\n");
@@ -73,6 +73,35 @@ async function newTable(t)
     };
     await table.says(`table create ${name}`);
     return table;
+}
+
+/* Returns the log of a job that ignores SIGTERM, and whose table stops working. */
+async function outage(table)
+{
+    const holder = await table.hold("--lease 5s", "env --ignore-signal=TERM cat");
+
+    table.refusal = () => ({ status: 500, body: "{}" });
+    const { status, output } = await holder.ended;
+
+    assert.strictEqual(status, 76);
+    return output;
+}
+
+/* Sends the request that the page's "aws dynamodb delete-item" stands for, and returns the reply's body. */
+function deleteItem(table)
+{
+    const words = wordsOf(/aws dynamodb delete-item[^`]*/.exec(PAGE)[0].replace("backup", "job"));
+    const option = name => words[words.indexOf(name) + 1];
+    const body = JSON.stringify({
+        TableName: table.name,
+        Key: JSON.parse(option("--key")),
+        ConditionExpression: option("--condition-expression"),
+        ExpressionAttributeValues: JSON.parse(option("--expression-attribute-values"))
+    });
+
+    return start("curl", ["-sS", "--noproxy", "*", "--aws-sigv4", "aws:amz:us-east-1:dynamodb", "-u", "test:test",
+        "-H", "X-Amz-Target: DynamoDB_20120810.DeleteItem", "-H", "Content-Type: application/x-amz-json-1.0",
+        "-d", body, `${ENDPOINT}/`]).ended.then(({ output }) => output);
 }
 
 /* Each returns what the tool printed. Its key is a part of the message. */
@@ -142,6 +171,35 @@ const TROUBLES = {
         holder.stdin.end();
         return (await holder.ended).output;
     },
+    "about to be lost": outage,
+    "almost lost": outage,
+    "--max-hold": table => table.says("run --max-hold 100ms job -- sleep 60"),
+    async "as a fail-closed one"(table)
+    {
+        const mistakes = [["run job -- true"], ["raise --above 9 job"], ["pause --create --for 1h job", "resume job"]];
+        let output;
+
+        for (const lines of mistakes)
+        {
+            for (const line of lines)
+            {
+                await table.says(line);
+            }
+            output = await table.says("run --fail-closed job -- true");
+            assert.match(output, /cannot be acquired/);
+            await deleteItem(table);
+            await table.runs("--fail-closed");
+        }
+        for (const options of ["--fail-closed", "--lease 1m"])
+        {
+            await table.crash(options);
+            assert.match(await deleteItem(table), /ConditionalCheckFailed/);
+            await table.says("break --yes job");
+        }
+        await deleteItem(table);
+        await table.runs("--fail-closed");
+        return output;
+    },
     async "was lost"(table)
     {
         const holder = await table.hold("--lease 1m --heartbeat 2s");
@@ -161,6 +219,8 @@ const TROUBLES = {
     },
     async "fails closed"(table)
     {
+        await table.says("run --fail-closed job -- sh -c 'kill -KILL $$'");
+        await table.runs("--fail-closed --no-wait"); /* only the death of ddblock keeps the lock */
         await table.crash("--fail-closed");
         const output = await table.says("show job");
 
