@@ -31,15 +31,16 @@ static void add_extension(X509 *certificate, int nid, const char *value)
 static X509 *make(EVP_PKEY *key, const char *subject_alternative_name)
 {
     X509 *certificate = X509_new();
-    X509_NAME *name;
+    X509_NAME *name = X509_NAME_new();
 
-    must(certificate != NULL);
-    name = X509_get_subject_name(certificate);
+    must(certificate != NULL && name != NULL);
     must(X509_NAME_add_entry_by_txt(name, "CN", MBSTRING_ASC, (const unsigned char *)"ddblock test",
                                     -1, -1, 0));
     must(X509_set_version(certificate, 2));
     must(ASN1_INTEGER_set(X509_get_serialNumber(certificate), 1));
+    must(X509_set_subject_name(certificate, name));
     must(X509_set_issuer_name(certificate, name));
+    X509_NAME_free(name);
     must(X509_gmtime_adj(X509_getm_notBefore(certificate), -3600) != NULL);
     must(X509_gmtime_adj(X509_getm_notAfter(certificate), 24 * 3600) != NULL);
     must(X509_set_pubkey(certificate, key));
