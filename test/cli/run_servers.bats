@@ -1,7 +1,7 @@
 # run_servers.bats - PostgreSQL, nginx and gunicorn under "ddblock run --service", each through a normal end, a
 # deploy, a crash and a lost lock. They listen on sockets in the test's directory.
 
-load ../support/postgresql
+load postgresql
 load helpers
 load keeper
 load programs
