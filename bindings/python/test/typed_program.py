@@ -38,6 +38,9 @@ async def lead() -> int:
 def mistakes() -> None:
     cleanup(1).bit_length()  # type: ignore[union-attr]
     cleanup("1")  # type: ignore[arg-type]
+    locks.lock("a").release()  # type: ignore[attr-defined]
+    locks.lock("a").acquire(blocking=False)  # type: ignore[call-arg]
+    locks.lock("a").acquire(timeout="1")  # type: ignore[arg-type]
     report(1)  # type: ignore[arg-type]
     ddblock.memory(leese=1)  # type: ignore[call-arg]
     locks.lock("a", timeout="1")  # type: ignore[call-overload]

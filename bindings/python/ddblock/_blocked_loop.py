@@ -1,0 +1,59 @@
+"""Warns of a wait that blocks the event loop which the lock's holder needs in order to release it.
+
+Such a wait does not raise Deadlock, because it may still end: the lock may be lost, or another
+thread may release it. The warning is logged, since a filter could turn one from the module
+`warnings` into an exception.
+"""
+
+from __future__ import annotations
+
+import functools
+import sys
+from collections.abc import Sequence
+from contextlib import closing, suppress
+from typing import Callable
+
+from ._futex import Steps, now
+from ._handle import Handle
+from ._log import logger
+from ._names import Name
+
+_PATIENCE = 2.0  # seconds
+
+
+def loop_is_running() -> bool:
+    if asyncio := sys.modules.get("asyncio"):
+        # The function may be missing while another thread is still importing asyncio.
+        with suppress(RuntimeError, AttributeError):
+            return asyncio.get_running_loop() is not None
+    return False
+
+
+@functools.lru_cache(maxsize=100)  # The limit bounds the memory if names come from requests.
+def _warn_once(name: Name) -> None:
+    logger.warning(
+        "%r: this wait blocks the event loop whose thread holds or awaits the same lock, so it may "
+        "never succeed: use `async with`, `async def` or acquire_async()",
+        name,
+    )
+
+
+def watching(
+    steps: Steps[None], handles: Sequence[Handle], is_same_place: Callable[[object], bool]
+) -> Steps[None]:
+    """Runs an acquisition that blocks a loop. `is_same_place` tells if a store has the same locks.
+
+    One look for rivals is enough, because a blocked thread starts no other acquisition.
+    """
+    due = now() + _PATIENCE
+    with closing(steps):
+        for futex, seen, seconds in steps:
+            if (left := due - now()) <= 0:
+                break
+            yield futex, seen, min(seconds, left)
+        else:
+            return
+        for handle in handles:
+            if any(is_same_place(other.store) for other in handle.namesakes_on_thread()):
+                _warn_once(handle.name)
+        yield from steps
