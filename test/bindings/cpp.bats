@@ -21,6 +21,7 @@ void discard(ddblock::client &client, std::error_code &code)
     client.acquire_within("a", ddblock::forever);
     client.acquire_within("a", ddblock::forever, code);
     client.try_acquire("a");
+    client.try_acquire_with("a", ddblock::acquire_options());
     client.acquire_all({"a", "b"});
     client.acquire_start("a");
 }
@@ -33,7 +34,7 @@ CPP
     local library=${DDBLOCK_RELEASE%/cli/ddblock}/src/libddblock_static.a
     [ -e "$library" ] || skip 'no release build'
     # shellcheck disable=SC2016 # Markdown's backquotes
-    sed -n '/^```cpp$/,/^```$/{/^```/!p}' "$ROOT/docs/cpp.md" >program.cpp
+    sed -n '/^```cpp$/,/^```$/{/^```$/q; /^```/!p}' "$ROOT/docs/cpp.md" >program.cpp
     g++ -std=c++17 -Wall -Wextra -Wpedantic -Wshadow -Werror -I"$ROOT/include" program.cpp "$library" \
         -lsqlite3 -pthread -o program
     # The tool leads until the program has seen it.

@@ -55,6 +55,24 @@ void what_another_holds()
     EXPECT(other.acquire("b", code) && !code);
 }
 
+void trying_with_options()
+{
+    auto store = ddblock::store::memory();
+    ddblock::client client(store, ddblock::client_options().lease(1h));
+    auto job = ddblock::acquire_options().once_in_slot(1).with_data("mine");
+    auto lock = client.try_acquire_with("a", job);
+    auto plain = &ddblock::client::try_acquire; /* an overload would break this */
+
+    EXPECT(lock.has_value() && ddblock::data_of(store.show("a")) == "mine");
+    EXPECT(!(client.*plain)("a"));
+    EXPECT(!client.try_acquire_with("a", job));
+    auto start = std::chrono::steady_clock::now();
+    EXPECT(!client.try_acquire_with("a", ddblock::acquire_options().within(100ms)));
+    EXPECT(std::chrono::steady_clock::now() - start >= 90ms);
+    lock->release_done();
+    EXPECT(!client.try_acquire_with("a", job));
+}
+
 void who_was_broken_learns_it()
 {
     auto store = ddblock::store::memory();
@@ -188,6 +206,7 @@ int main()
     an_exception_out_of_the_log_ends_the_program();
     an_exception_releases();
     what_another_holds();
+    trying_with_options();
     who_was_broken_learns_it();
     what_cannot_be_opened_throws();
     codes_in_place_of_exceptions();
