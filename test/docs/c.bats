@@ -114,12 +114,11 @@ C
     [ "$(./example 2>&1)" = held ]
 }
 
-@test "steps 3 and 5: a second acquisition in one thread waits for as long as the table says" {
+@test "steps 3 and 5: a second acquisition in one thread waits for as long as waiting.md says" {
     local row=0 options open closed kind expected
-    while IFS='|' read -r _ options open closed _; do
-        options=$(sed -nE 's/.*`(retry.*)`.*/shared.\1;/p; s/.*`(wait.*)`.*/options.\1;/p' <<<"$options")
+    while read -r open closed options; do
         for kind in open closed; do
-            expected=$(tr -dc 0-9 <<<"${!kind}")
+            expected=${!kind}
             row=$((row + 1))
             cat >wait$row.c <<C
 #include <assert.h>
@@ -148,14 +147,19 @@ int main(void)
     clock_gettime(CLOCK_MONOTONIC, &to);
     double seconds = to.tv_sec - from.tv_sec + (to.tv_nsec - from.tv_nsec) / 1e9;
     printf("fail-$kind, $options %.2f s\n", seconds);
-    return seconds < ${expected:-0} - 0.1 || seconds > ${expected:-0} + 9; /* less than another lease */
+    return seconds < $expected - 0.1 || seconds > $expected + 9; /* less than another lease */
 }
 C
             compile wait$row
             ./wait$row 3>&- &
             pids+=($!)
         done
-    done < <(grep -E '^\|.*\| (after|at once)' "$ROOT/docs/c.md")
+    done <<'SECONDS'
+20 1
+10 0 shared.retry_count = 0;
+0 0 options.wait_ms = 0;
+3 3 options.wait_ms = 3000;
+SECONDS
     [ "$row" -eq 8 ]
     for row in "${pids[@]}"; do wait "$row"; done
 }

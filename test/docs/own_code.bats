@@ -114,11 +114,20 @@ is_given_back() {
     [[ $(ddblock show --table locks stuck) == *'free (released)'* ]]
 }
 
+# Leaves the lock "free" released, with a dead waiter in its queue.
+leave_dead_waiter() {
+    ddblock run --table locks free -- true
+    "$PYTHON" -c 'import boto3; boto3.client("dynamodb", "us-east-1").update_item(
+        TableName="locks", Key={"id": {"S": "free"}},
+        UpdateExpression="ADD waiters :n", ExpressionAttributeValues={":n": {"NS": ["1"]}})'
+}
+
 # keeps_deadline COMMAND…: the program acquires "free" and prints its token. Then it tries "stuck", whose writes are
 # applied but never answered, prints "late" and the whole seconds that this took, and lives on. The usual figure is 1;
 # a call that gives the lock back first takes ten or more.
 keeps_deadline() {
     local port
+    leave_dead_waiter
     coproc node "$ROOT/test/support/fault-proxy.js" "$AWS_ENDPOINT_URL_DYNAMODB" 3>&-
     pids+=($!)
     read -r port <&"${COPROC[0]}"
@@ -143,7 +152,7 @@ async def ship(order, token):
 async def main():
     locks = ddblock.dynamodb("locks")
     while True:
-        with contextlib.suppress(TimeoutError):
+        with contextlib.suppress(TimeoutError, ddblock.NotAcquired):
             await handle(locks, "free")
             break
     start = time.monotonic()
@@ -155,6 +164,19 @@ async def main():
 asyncio.run(main())
 PYTHON
     keeps_deadline "$PYTHON" -u program.py
+}
+
+# With this lease, 12 s of work earn a pause of 1.25 s for others, which is longer than the deadline.
+@test "waiting.md: a lock's only user meets the deadline with a long lease" {
+    "$PYTHON" - <<PYTHON
+import asyncio, ddblock
+$(block docs/waiting.md handle python)
+async def ship(order, token):
+    await asyncio.sleep(12.5 if token == 1 else 0)
+locks = ddblock.memory(lease=40)
+for _ in range(2):
+    asyncio.run(handle(locks, "a"))
+PYTHON
 }
 
 @test "waiting.md: Node.js" {
@@ -194,7 +216,7 @@ int main(void)
     if (ddblock_store_open_dynamodb(&options, &store, NULL) || ddblock_client_open(store, NULL, &client, NULL)) {
         return 2;
     }
-    while (acquire_on_time(client, &id, &lock, NULL) == DDBLOCK_PENDING) {
+    while (acquire_on_time(client, &id, &lock, NULL) != DDBLOCK_OK) {
     }
     dprintf(1, "token %d\n", (int)ddblock_lock_fencing_token(lock));
     time_t start = time(NULL);

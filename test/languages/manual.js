@@ -1,4 +1,4 @@
-/* manual.js - reads the tables of docs/languages.md. */
+/* manual.js - reads the tables of docs/languages.md and docs/waiting.md. */
 "use strict";
 
 const fs = require("fs");
@@ -7,9 +7,15 @@ const path = require("path");
 const { LANGUAGES, ROOT } = require("./actor.js");
 
 /* Each table is an array of rows, beginning with its headings. A row is an array of cells, without markup. */
-const [FEATURES, DEFAULTS] = fs.readFileSync(path.join(ROOT, "docs/languages.md"), "utf8").match(/(^\| .*\n)+/gm)
-    .map(table => table.trim().split("\n")
-        .map(line => line.replace(/\[(.*?)\]\(.*?\)|\*\*/g, "$1").split("|").slice(1, -1).map(cell => cell.trim())));
+function tablesOf(page)
+{
+    return fs.readFileSync(path.join(ROOT, page), "utf8").match(/(^\| .*\n)+/gm)
+        .map(table => table.trim().split("\n")
+            .map(line => line.replace(/\[(.*?)\]\(.*?\)|\*\*/g, "$1").split("|").slice(1, -1).map(cell => cell.trim())));
+}
+
+const [FEATURES, OTHER_DEFAULTS] = tablesOf("docs/languages.md");
+const DEFAULTS = [...OTHER_DEFAULTS, ...tablesOf("docs/waiting.md")[0]]; /* They have the same columns. */
 
 /* Every name in the language's column. */
 function namesOf(language)

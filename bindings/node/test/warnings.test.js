@@ -2,13 +2,21 @@
 "use strict";
 
 const assert = require("assert");
+const { randomUUID } = require("crypto");
 const { once } = require("events");
+const fs = require("fs");
+const path = require("path");
 const test = require("node:test");
 
 const support = require("./support.js");
 const { FailClosed, FailOpen, memoryStore } = require(support.PACKAGE);
 
 const CONFIG = { lockTable: "locks", partitionKey: "id", leaseDurationMs: 20000 };
+
+/* Our column of the last rows of "Coming from another library". */
+const MOVED = Object.fromEntries(fs.readFileSync(path.join(__dirname, "../../../docs/languages.md"), "utf8")
+    .match(/^\| \[dynamodb-lock-client.*(\n\|.*)*/m)[0].split("\n")
+    .map((row, i) => [["client", "fake", "call"][i], row.split("|")[3].split("`")[1]]));
 
 async function warningsOf(action)
 {
@@ -157,6 +165,63 @@ test("a mocked send of SDK 3 causes one warning, and the locks reach the table",
     t.mock.method(DynamoDBClient.prototype, "send", assert.fail);
     assert.match((await warningsOf(() => use().then(use))).join("\n"), /^.*is mocked.*still reach the table.*$/);
     assert.strictEqual((await support.item("locks", { id: "mocked" })).fencingToken, 3);
+});
+
+/* Runs a program with SDK 3, in which use(config) takes a lock with each of two clients. The environment leads to the
+ * emulator. Resolves to the warnings, and to the token that the table has afterwards. */
+async function outcomeOf(program, env = {})
+{
+    const id = randomUUID();
+    const { out, code } = await support.run(`
+        const { FailOpen, memoryStore } = require(${JSON.stringify(support.PACKAGE)});
+        const { DynamoDB } = require(${JSON.stringify(require.resolve("@aws-sdk/client-dynamodb"))});
+        const id = "${id}";
+        async function use(config) {
+            const common = config.store ? { leaseDurationMs: 20000 } : ${JSON.stringify(CONFIG)};
+            for (const client of [1, 2].map(() => new FailOpen({ ...common, ...config }))) { ${MOVED.call} }
+        }
+        ${program}`, { env: {
+        AWS_ENDPOINT_URL_DYNAMODB: support.ENDPOINT, AWS_REGION: "us-east-1",
+        AWS_ACCESS_KEY_ID: support.KEYS.accessKeyId, AWS_SECRET_ACCESS_KEY: support.KEYS.secretAccessKey, ...env
+    } });
+
+    assert.strictEqual(code, 0, out);
+    return {
+        warnings: (out.match(/DdblockWarning.*/g) ?? []).join("\n"),
+        token: (await support.item("locks", { id }))?.fencingToken
+    };
+}
+
+test("the forms in \"Coming from another library\" work without a warning", async () =>
+{
+    assert.deepStrictEqual(await outcomeOf(`use({ ${MOVED.client} }); use({ ${MOVED.fake} })`), { warnings: "", token: 2 });
+});
+
+test("a fake with the methods that the forks call causes one warning, and the locks reach the table", async () =>
+{
+    for (const fake of ["new class { getItem() {} putItem() {} deleteItem() {} }", "Object.assign(new DynamoDB({}), { putItem() {} })"])
+    {
+        const { warnings, token } = await outcomeOf(`use({ dynamodb: ${fake} })`);
+
+        assert.match(warnings, /^.*real table.*memoryStore.*$/);
+        assert.strictEqual(token, 2);
+    }
+});
+
+test("ignoreConfiguredEndpointUrls moves no lock, and causes one warning if an endpoint is configured", async () =>
+{
+    /* The region "local" keeps even a wrong request on this machine. */
+    const sdk = more => `dynamodb: new DynamoDB({ ignoreConfiguredEndpointUrls: true, region: "local", ${more} })`;
+    const opening = more => `new FailOpen({ ...${JSON.stringify(CONFIG)}, ${sdk(more)} })`;
+    const { warnings } = await outcomeOf(`(async () => {
+        await ${opening(`endpoint: "${support.ENDPOINT}"`)}.createTable({ ifNotExists: true });
+        await use({ ${sdk("")} });
+        assert.equal((await ${opening(`endpoint: "${support.ENDPOINT}"`)}.showLock(id)).fencingToken, 2);
+    })()`);
+
+    assert.match(warnings, /^.*ignoreConfiguredEndpointUrls.*Give the client an endpoint.*$/);
+    assert.strictEqual((await outcomeOf(opening(`endpoint: "${support.ENDPOINT}"`))).warnings, "");
+    assert.strictEqual((await outcomeOf(opening(""), { AWS_ENDPOINT_URL_DYNAMODB: undefined, AWS_ENDPOINT_URL: undefined })).warnings, "");
 });
 
 support.mustEnd();
