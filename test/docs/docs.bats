@@ -19,6 +19,7 @@ setup() {
     diff <(block README.md 'sudo cmake' | sed -n 's/^\$ sudo /# /p') <(block docs/install.md 'apt-get install gcc' | tail -n 1)
     diff <(block README.md 'pkg-config --cflags') <(block docs/install.md 'pkg-config --cflags')
     [ -n "$(block README.md 'pkg-config --cflags')" ]
+    diff <(block docs/install.md allowScripts) <(block bindings/node/README.md allowScripts | grep ddblock)
 }
 
 @test "table.md: the commands print what it shows" {
