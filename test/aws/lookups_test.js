@@ -54,11 +54,17 @@ with ddblock.dynamodb("${TABLE}").lock("parent", timeout=60):
 
 const PLUGIN = `
 #include <ddblock/ddblock.h>
+#include <stdlib.h>
+static ddblock_store *store;
+void close_store(void)
+{
+    ddblock_store_close(store);
+    store = NULL;
+}
 int work(void)
 {
     ddblock_dynamodb_options options;
     ddblock_id id = ddblock_id_string("plugin");
-    ddblock_store *store = NULL;
     ddblock_client *client = NULL;
     ddblock_lock *lock = NULL;
     int failed;
@@ -68,16 +74,19 @@ int work(void)
     failed = ddblock_store_open_dynamodb(&options, &store, NULL) || ddblock_client_open(store, NULL, &client, NULL) ||
              ddblock_acquire(client, &id, NULL, &lock, NULL) || ddblock_release(lock, NULL);
     ddblock_client_close(client);
-    ddblock_store_close(store);
+    atexit(close_store); /* as for a static object in C++ */
     return failed;
 }`;
 
-const PLUGIN_HOST = `
+const pluginHost = (closes, shared) => `
 import _ctypes, ctypes, os, time
 plugin = ctypes.CDLL("./plugin.so")
 assert plugin.work() == 0
+${closes ? "plugin.close_store()" : ""}
 _ctypes.dlclose(plugin._handle)
-while len(os.listdir("/proc/self/task")) > 1:
+loaded = "plugin.so" in open("/proc/self/maps").read()
+${shared ? "assert not loaded" : ""}
+while len(os.listdir("/proc/self/task")) > ${closes ? "1" : "1 + loaded"}:  # an open store has a thread
     time.sleep(0.05)`;
 
 async function openNetwork(t, directory, faults)
@@ -146,17 +155,24 @@ test("lookups", { skip: whyNoNetwork(ENDPOINT) || (!fs.existsSync(`${BUILD}/src/
         }
     });
 
-    /* In these two, a second lookup answers, and the lost one hangs for four more seconds. */
+    /* From here on, a second lookup answers, and the lost one hangs for four more seconds. */
     await t.test("a program forks and exits during a lookup", async each =>
         expectSuccess(await openNetwork(each, directory, { lostLookups: 1 }), FORKER));
 
-    await t.test("a plugin with the static library is unloaded during a lookup", async each =>
+    for (const [name, closes, shared] of [
+        ["a plugin with the static library survives dlclose during a lookup", true, false],
+        ["so does one whose destructor closes the store", false, false],
+        ["a plugin with the shared library is really unloaded", false, true]
+    ])
     {
-        const network = await openNetwork(each, directory, { lostLookups: 1 });
+        await t.test(name, async each =>
+        {
+            const network = await openNetwork(each, directory, { lostLookups: 1 });
 
-        fs.writeFileSync(`${network.directory}/plugin.c`, PLUGIN);
-        execFileSync("cc", ["-shared", "-fPIC", `-I${__dirname}/../../include`, "plugin.c", `${BUILD}/src/libddblock.a`,
-            "-lsqlite3", "-o", "plugin.so"], { cwd: network.directory });
-        await expectSuccess(network, PLUGIN_HOST);
-    });
+            fs.writeFileSync(`${network.directory}/plugin.c`, PLUGIN);
+            execFileSync("cc", ["-shared", "-fPIC", `-I${__dirname}/../../include`, "plugin.c", `${BUILD}/src/libddblock.${shared ? "so" : "a"}`,
+                `-Wl,-rpath,${BUILD}/src`, "-lsqlite3", "-o", "plugin.so"], { cwd: network.directory });
+            await expectSuccess(network, pluginHost(closes, shared));
+        });
+    }
 });
