@@ -16,7 +16,7 @@ struct http_curl_options {
 
 /* Opens a client, without sending anything. Only one thread at a time may use the client, but any
  * thread may call its wake operation. The client uses a proxy from the environment as curl does
- * (https_proxy, no_proxy, …), but only if one is set at the time of this call.
+ * (proxy.h), but only if one is set for the URL's scheme at the time of this call.
  *
  * Returns DDBLOCK_INVALID (an invalid URL, or a CA file that cannot be read), DDBLOCK_UNAVAILABLE
  * (no descriptor is available) or DDBLOCK_NO_MEMORY, with a message. */

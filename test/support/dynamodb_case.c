@@ -78,6 +78,8 @@ struct request request_of(enum request_kind kind)
         .lease_ms = 10000,
         .wall_ms = 1234567890,
         .give_up_at = {12345},
+        .patient_until = {23456},
+        .search_until = {1234},
     };
 
     return request;

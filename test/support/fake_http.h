@@ -11,6 +11,8 @@ struct fake_request {
     char *target; /* the value of X-Amz-Target */
     char *body;
     struct instant give_up_at;
+    struct instant patient_until;
+    struct instant search_until;
 };
 
 struct fake_http {
