@@ -84,7 +84,7 @@ unpack_latest() {
     installs_for_node
     # As on Alpine, where the addon is compiled: bindings/node/README.md.
     rm -r node_modules/ddblock/bindings/node/prebuilt
-    npm install-scripts approve ddblock
+    npm pkg set --json "allowScripts[$(node -p 'require("./package.json").dependencies.ddblock')]=true"
     npm rebuild ddblock
     node_takes_a_lock
 }
