@@ -41,12 +41,11 @@ struct task_operations {
     void (*ended)(struct task *task, ddblock_status status);
 };
 
-/* The code that creates a task sets the fields from `operations` to `job`, and zeroes the rest.
+/* The code that creates a task sets the fields from `operations` to `limit`, and zeroes the rest.
  * Whatever those fields point to must live as long as the task. */
 struct task {
     const struct task_operations *operations;
     const void *scope; /* tasks with the same scope, name and limit share a wait list; NULL: none */
-    uint8_t limit;     /* how many of the lock's slots the task may choose from */
     const struct lock_id *name; /* the id that the program asked for */
     const struct lock_id *id;   /* the current slot's id; changes only between requests */
     const char *owner;
@@ -54,7 +53,9 @@ struct task {
     /* The holder's data, for the requests that write them. They must not change until the reply. */
     struct item_data *data;
     const struct job_log *job; /* the outcomes that a job's run writes; NULL: not a job's run */
+    uint8_t limit;             /* how many of the lock's slots the task may choose from */
 
+    uint32_t retry_cost; /* what its last failure took from the retry quota */
     struct heap_entry timer;
     struct request *request; /* queued or pending; NULL if there is none, or no memory */
     uint8_t queue;           /* the enum queue that the last request was put in */
@@ -62,7 +63,6 @@ struct task {
     bool cut_short;          /* the last reply is a timeout that the lease's end has caused */
     bool wants_wake;         /* the backend should wake it when the holder releases or dies */
     bool release_delayed;    /* it will retry a release */
-    uint32_t retry_cost;     /* what its last failure took from the retry quota */
     struct task *next_queued;
     struct task *previous; /* in the loop's list of all tasks */
     struct task *next;
