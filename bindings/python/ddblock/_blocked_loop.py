@@ -7,16 +7,14 @@ thread may release it. The warning is logged, since a filter could turn one from
 
 from __future__ import annotations
 
-import functools
 import sys
 from collections.abc import Sequence
 from contextlib import closing, suppress
 from typing import Callable
 
 from ._futex import Steps, now
+from ._habits import warn_once
 from ._handle import Handle
-from ._log import logger
-from ._names import Name
 
 _PATIENCE = 2.0  # seconds
 
@@ -27,15 +25,6 @@ def loop_is_running() -> bool:
         with suppress(RuntimeError, AttributeError):
             return asyncio.get_running_loop() is not None
     return False
-
-
-@functools.lru_cache(maxsize=100)  # The limit bounds the memory if names come from requests.
-def _warn_once(name: Name) -> None:
-    logger.warning(
-        "%r: this wait blocks the event loop whose thread holds or awaits the same lock, so it may "
-        "never succeed: use `async with`, `async def` or acquire_async()",
-        name,
-    )
 
 
 def watching(
@@ -55,5 +44,9 @@ def watching(
             return
         for handle in handles:
             if any(is_same_place(other.store) for other in handle.namesakes_on_thread()):
-                _warn_once(handle.name)
+                warn_once(
+                    f"{handle.name!r}: this wait blocks the event loop whose thread holds or "
+                    "awaits the same lock, so it may never succeed: use `async with`, `async def` "
+                    "or acquire_async()"
+                )
         yield from steps

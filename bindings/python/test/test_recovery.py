@@ -44,6 +44,18 @@ def test_a_skip_warns_of_a_dead_holder(table: str, caplog: pytest.LogCaptureFixt
     assert "looks dead: set take_over_wait=" in skips[0].getMessage()
 
 
+def test_polling_warns_once_of_a_dead_holder(table: str, caplog: pytest.LogCaptureFixture) -> None:
+    with ddblock.dynamodb(table, lease=1, heartbeat=0) as dead:
+        held = [dead.lock(name).acquire() for name in ("polled", "awaited")]
+        assert all(each.wait_lost(PATIENCE) for each in held)
+        time.sleep(0.1)  # a holder stops a little before its lease ends
+        for _ in range(2):
+            with ddblock.dynamodb(table) as locks:
+                assert not locks.lock("polled", take_over_wait=0).try_acquire()
+                assert not asyncio.run(locks.lock("awaited", take_over_wait=0).try_acquire_async())
+    assert sum("looks dead: set take_over_wait=" in line for line in caplog.messages) == 2
+
+
 def test_the_level_of_a_skip_does_not_depend_on_its_text(
     table: str, caplog: pytest.LogCaptureFixture
 ) -> None:
