@@ -97,13 +97,14 @@ static void fail_heartbeat(struct still *f, ddblock_status status, const char *m
 /* A heartbeat is throttled. The next is sent with left_ms of the lease, and fails after took_ms. */
 static void expect_blame(struct still *f, int64_t left_ms, int64_t took_ms, const char *words)
 {
+    int64_t period_ms = duration_to_ms(f->client->config.heartbeat);
     struct ddblock_lock *lock = acquire(f);
     ddblock_error error = {0};
 
-    fake_host_pass_ms(&f->host, LEASE_MS / 2);
+    fake_host_pass_ms(&f->host, period_ms);
     turn(f);
     fail_heartbeat(f, DDBLOCK_THROTTLED, "throttling");
-    fake_host_pass_ms(&f->host, LEASE_MS / 2 - left_ms);
+    fake_host_pass_ms(&f->host, f->client->config.lease_ms - period_ms - left_ms);
     turn(f);
     fake_host_pass_ms(&f->host, took_ms);
     fail_heartbeat(f, DDBLOCK_UNAVAILABLE, "network");
@@ -122,4 +123,7 @@ TEST_WITH(a_heartbeat_that_the_lease_cuts_short_is_not_blamed, still_set_up, sti
     expect_blame(f, 400, 200, "throttling");
     expect_blame(f, 400, 1, "network");
     expect_blame(f, 3000, 1500, "network");
+    f->client->config.lease_ms = 1500;
+    f->client->config.heartbeat = duration_from_ms(100);
+    expect_blame(f, 900, 450, "network");
 }

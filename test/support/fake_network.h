@@ -22,6 +22,7 @@ static struct {
     atomic_int number; /* only names that begin with it exist, so earlier tests do not disturb */
     _Atomic(const char *) answer; /* IP addresses with spaces between them, or one of the above */
     atomic_bool ignores_ipv6;     /* a lookup that includes IPv6 hangs */
+    atomic_bool ignores_book;     /* so does every lookup of the address book */
     atomic_int book_lookups;
     atomic_int curl_lookups;
     int dials;      /* with IPv4 */
@@ -32,7 +33,7 @@ static void network_reset(void)
 {
     network.number++;
     network.answer = NAME_UNKNOWN;
-    network.ignores_ipv6 = false;
+    network.ignores_ipv6 = network.ignores_book = false;
     network.book_lookups = network.curl_lookups = 0;
     network.dials = network.lost_dials = 0;
 }
@@ -74,7 +75,8 @@ DDBLOCK_API int getaddrinfo(const char *node, const char *service, const struct 
     for (; number == network.number; (void)usleep(1000)) {
         const char *answer = network.answer;
 
-        if (answer != NAME_HANGS && (!network.ignores_ipv6 || hints->ai_family == AF_INET)) {
+        if (answer != NAME_HANGS && (!network.ignores_book || port != 0) &&
+            (!network.ignores_ipv6 || hints->ai_family == AF_INET)) {
             *ret = list_addresses(answer, hints->ai_family, port);
             return *ret != NULL ? 0 : EAI_NONAME;
         }

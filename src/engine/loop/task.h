@@ -60,9 +60,9 @@ struct task {
     struct request *request; /* queued or pending; NULL if there is none, or no memory */
     uint8_t queue;           /* the enum queue that the last request was put in */
     bool submitted;          /* that request was submitted to the backend */
-    bool cut_short;          /* the last reply is a timeout that the lease's end has caused */
     bool wants_wake;         /* the backend should wake it when the holder releases or dies */
     bool release_delayed;    /* it will retry a release */
+    int32_t timed_out_ms;    /* if the last reply is a heartbeat's timeout, its length; else -1 */
     struct task *next_queued;
     struct task *previous; /* in the loop's list of all tasks */
     struct task *next;

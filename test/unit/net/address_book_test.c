@@ -73,6 +73,9 @@ TEST_WITH(lookups_slow_down_once_they_have_failed_for_ten_seconds, open_book, cl
         for (int ms = start; ms < start + 15000;) {
             resolver_end_lookup("none", &waker);
             assert_int_equal(address_book_step(&book, at(ms)), ADDRESS_NOT_FOUND);
+            if (start == 0 && ms >= 10000) { /* further requests do not hurry an unknown name */
+                address_book_ask(&book, at(ms + 1), INSTANT_NEVER);
+            }
             ms += ms < start + 10000 ? 250 : 1000;
             assert_int_equal(address_book_due(&book).ns, at(ms).ns);
             (void)address_book_step(&book, at(ms));
@@ -109,6 +112,21 @@ TEST_WITH(another_host_gets_neither_the_answer_nor_a_running_lookup, open_book, 
     resolver_end_lookup("192.0.2.2", NULL);
     assert_int_equal(look_up("none"), ADDRESS_NOT_FOUND);
     assert_false(address_book_has_answer(&book));
+}
+
+TEST_WITH(an_offered_address_only_fills_an_empty_book_of_its_host, open_book, close_book)
+{
+    struct url url;
+
+    assert_null(url_parse(bytes_from_string("https://other.test"), &url));
+    address_book_offer(&book, &url, "::1");
+    assert_int_equal(address_book_step(&book, at(0)), ADDRESS_NO_NEWS);
+    select_host(url.origin);
+    address_book_offer(&book, &url, "::1");
+    assert_int_equal(address_book_step(&book, at(0)), ADDRESS_CHANGED);
+    address_book_offer(&book, &url, "192.0.2.1");
+    assert_int_equal(address_book_step(&book, at(0)), ADDRESS_NO_NEWS);
+    assert_string_equal(book.answer.text, "other.test:443:[::1]");
 }
 
 TEST(the_address_that_has_worked_moves_to_the_front)

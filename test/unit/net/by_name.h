@@ -152,7 +152,7 @@ static inline void learn(const char *addresses)
     need_book();
     network.answer = addresses;
     http_case_expect_200(&c);
-    RUN_UNTIL(address_book_has_answer(&router->book));
+    RUN_UNTIL(network.book_lookups > 0 && address_book_has_answer(&router->book));
     network.book_lookups = network.dials = 0;
 }
 
