@@ -9,7 +9,7 @@ setup() {
     . "$BATS_TEST_DIRNAME/../../scripts/run_tests.sh"
     cd "$BATS_TEST_TMPDIR"
     LOGS=.
-    unset CI LSAN_OPTIONS UBSAN_OPTIONS TSAN_OPTIONS # of the run that this test is part of
+    unset DDBLOCK_TEST_MAY_SKIP LSAN_OPTIONS UBSAN_OPTIONS TSAN_OPTIONS # of the run that this test is part of
     # shellcheck disable=SC2317 # run_tests calls it
     ctest_beside_emulators() {
         "${fixed_layout[@]}" ctest "$@"
@@ -125,13 +125,13 @@ END
 }
 
 @test "in CI, a skip fails unless it is listed for its step, with a reason" {
-    MAY_SKIP=may_skip
+    DDBLOCK_TEST_MAY_SKIP=may_skip
     with_tests some 'echo "ok 1 a mount # skip no root"; echo "ok 2 a fence # skip no server"' slow "$ONCE"
     printf '%s\n' 'quick *: no root' '    It runs later.' '' '* some: a fence: *' >may_skip
-    CI=true run -1 run_tests p quick
+    run -1 run_tests p quick
     [[ $output == *FLAKY*$'with a reason:\nquick some: a fence: no server' ]]
     echo '    There is none.' >>may_skip
-    CI=true run -0 run_tests p quick
-    CI=true run -1 run_tests p long
+    run -0 run_tests p quick
+    run -1 run_tests p long
     [[ $output == *$'with a reason:\nlong some: a mount: no root' ]]
 }

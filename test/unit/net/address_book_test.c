@@ -68,7 +68,7 @@ TEST_WITH(a_failed_lookup_is_repeated_only_while_the_answer_is_wanted, open_book
 
 TEST_WITH(lookups_slow_down_once_they_have_failed_for_ten_seconds, open_book, close_book)
 {
-    for (int start = 0; start <= 60000; start += 60000) { /* an answer begins the count anew */
+    for (int start = 0; start <= 60000; start += 60000) { /* an answer restarts the count */
         address_book_ask(&book, at(start), INSTANT_NEVER);
         for (int ms = start; ms < start + 15000;) {
             resolver_end_lookup("none", &waker);
