@@ -7,7 +7,7 @@
 #include "conventions/option_names.h"
 #include "conventions/options.h"
 #include "ddblock_check.h"
-#include "ddblock_scheduled.h"
+#include "ddblock_private.h"
 #include "engine/lock/client.h"
 #include "engine/lock/events.h"
 #include "engine/lock/group.h"
@@ -306,10 +306,10 @@ ddblock_status ddblock_group_start(ddblock_client *client, const ddblock_id *ids
     return start_group(client, ids, count, options, 1, NULL, 0, ret_group, error);
 }
 
-ddblock_status scheduled_group_start(ddblock_client *client, const ddblock_id *ids, size_t count,
-                                     const ddblock_acquire_options *options,
-                                     const struct job_schedule *schedule, int64_t alarm_ms,
-                                     ddblock_group **ret_group, ddblock_error *error)
+ddblock_status group_start_for_tool(ddblock_client *client, const ddblock_id *ids, size_t count,
+                                    const ddblock_acquire_options *options,
+                                    const struct job_schedule *schedule, int64_t alarm_ms,
+                                    ddblock_group **ret_group, ddblock_error *error)
 {
     return start_group(client, ids, count, options, 1, schedule, alarm_ms, ret_group, error);
 }

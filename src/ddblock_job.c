@@ -4,7 +4,7 @@
 #include <assert.h>
 
 #include "ddblock_check.h"
-#include "ddblock_scheduled.h"
+#include "ddblock_private.h"
 #include "engine/inspect/list.h"
 #include "engine/inspect/task.h"
 #include "engine/lock/job.h"
@@ -44,9 +44,9 @@ ddblock_status ddblock_lock_set_result(ddblock_lock *lock, ddblock_result result
     return DDBLOCK_OK;
 }
 
-ddblock_status scheduled_show(ddblock_store *store, const ddblock_id *id, ddblock_info *ret_info,
-                              ddblock_job *ret_job, struct job_schedule *ret_schedule,
-                              ddblock_error *error)
+ddblock_status show_with_schedule(ddblock_store *store, const ddblock_id *id,
+                                  ddblock_info *ret_info, ddblock_job *ret_job,
+                                  struct job_schedule *ret_schedule, ddblock_error *error)
 {
     ddblock_status status = check(engine_of(store), error, "store", store, "id", id, "ret_info",
                                   ret_info, "ret_job", ret_job, NULL);
@@ -67,30 +67,10 @@ ddblock_status ddblock_show_job(ddblock_store *store, const ddblock_id *id, ddbl
 {
     struct job_schedule schedule;
 
-    return scheduled_show(store, id, ret_info, ret_job, &schedule, error);
+    return show_with_schedule(store, id, ret_info, ret_job, &schedule, error);
 }
 
-bool scheduled_awaits_take_over(ddblock_lock *lock)
-{
-    return lock_awaits_take_over(lock);
-}
-
-bool scheduled_gave_up_on_dead(ddblock_lock *lock)
-{
-    return lock_gave_up_on_dead(lock);
-}
-
-bool scheduled_saw_renewal(ddblock_lock *lock)
-{
-    return lock_saw_renewal(lock);
-}
-
-struct job_schedule scheduled_found(ddblock_lock *lock)
-{
-    return lock_job_found(lock);
-}
-
-const struct job_schedule *scheduled_listed(const ddblock_list *list)
+const struct job_schedule *list_schedule(const ddblock_list *list)
 {
     return &list->schedule;
 }

@@ -17,7 +17,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "ddblock_scheduled.h"
+#include "ddblock_private.h"
 
 /* How long the library may use credentials from boto3. botocore does not say when they expire, but
  * it refreshes any that have less than ten minutes left: _DEFAULT_MANDATORY_REFRESH_TIMEOUT in
@@ -347,5 +347,5 @@ ddblock_status ddblock_python_credentials(void *user, ddblock_credentials *ret_c
 
 unsigned ddblock_python_gave_up_on_dead(ddblock_lock *lock)
 {
-    return scheduled_gave_up_on_dead(lock);
+    return lock_gave_up_on_dead(lock);
 }

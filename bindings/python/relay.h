@@ -117,7 +117,7 @@ DDBLOCK_API ddblock_status ddblock_python_credentials(void *user,
                                                       ddblock_credentials *ret_credentials,
                                                       ddblock_error *error);
 
-/* Exports the private function scheduled_gave_up_on_dead. Returns 0 or 1. */
+/* Exports the private function lock_gave_up_on_dead. Returns 0 or 1. */
 DDBLOCK_API unsigned ddblock_python_gave_up_on_dead(ddblock_lock *lock);
 
 #endif

@@ -3,7 +3,7 @@
 
 #include "base/clock.h"
 #include "commands/commands.h"
-#include "ddblock_scheduled.h"
+#include "ddblock_private.h"
 #include "inspect/frame.h"
 #include "inspect/job_state.h"
 #include "inspect/names.h"
@@ -107,7 +107,7 @@ static ddblock_status read_named(struct jobs *jobs, ddblock_store *store, struct
         if (i > 0 && ids_compare(id, &jobs->named.locks[i - 1].id) == 0) {
             continue;
         }
-        status = scheduled_show(store, id, &info, &job, &schedule, error);
+        status = show_with_schedule(store, id, &info, &job, &schedule, error);
         if (status == DDBLOCK_OK && job_exists(&job)) {
             status = listing_add_job(found, id, &info, &job, &schedule, error);
         } else if (status == DDBLOCK_OK) {

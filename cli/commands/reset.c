@@ -4,7 +4,7 @@
 
 #include "base/clock.h"
 #include "commands/commands.h"
-#include "ddblock_scheduled.h"
+#include "ddblock_private.h"
 #include "inspect/frame.h"
 #include "inspect/job_state.h"
 #include "inspect/question.h"
@@ -51,7 +51,7 @@ static ddblock_status show_and_reset(ddblock_store *store, const struct location
     ddblock_info info = {0};
     ddblock_job job = {0};
     struct job_schedule schedule = {0};
-    ddblock_status status = scheduled_show(store, &id, &info, &job, &schedule, error);
+    ddblock_status status = show_with_schedule(store, &id, &info, &job, &schedule, error);
 
     if (status != DDBLOCK_OK) {
         return status;

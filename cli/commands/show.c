@@ -5,7 +5,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "commands/commands.h"
-#include "ddblock_scheduled.h"
+#include "ddblock_private.h"
 #include "inspect/frame.h"
 #include "inspect/paused.h"
 #include "output/exit.h"
@@ -87,7 +87,7 @@ static int run(void *user, const struct location *location, ddblock_store **stor
     struct job_schedule schedule = {0};
     ddblock_error error = {0};
 
-    if (scheduled_show(*store, &id, &info, &job, &schedule, &error) != DDBLOCK_OK) {
+    if (show_with_schedule(*store, &id, &info, &job, &schedule, &error) != DDBLOCK_OK) {
         return fail_for(location->shown, &error);
     }
     info = info_after_pause(&info, clock_wall_ms());

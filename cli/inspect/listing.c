@@ -7,7 +7,7 @@
 #include <time.h>
 
 #include "base/clock.h"
-#include "ddblock_scheduled.h"
+#include "ddblock_private.h"
 #include "inspect/holder.h"
 #include "inspect/job_state.h"
 #include "inspect/names.h"
@@ -226,7 +226,7 @@ ddblock_status listing_read_part(struct listing *listing, ddblock_list *list,
             listing->closed_count++;
         } else {
             status = listing_add_job(listing, &entry->id, &entry->info, ddblock_list_job(list),
-                                     scheduled_listed(list), error);
+                                     list_schedule(list), error);
         }
     }
     listing_sort(listing);

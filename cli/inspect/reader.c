@@ -10,7 +10,7 @@
 
 #include "base/clock.h"
 #include "base/thread.h"
-#include "ddblock_scheduled.h"
+#include "ddblock_private.h"
 #include "output/exit.h"
 
 /* How long reader_stop waits for a pending request. It is short because a person is waiting. */
@@ -27,7 +27,7 @@ static ddblock_status read_each(const struct reader *reader, struct listing *loc
         ddblock_job job = {0};
         struct job_schedule schedule = {0};
 
-        status = scheduled_show(reader->store, id, &info, &job, &schedule, error);
+        status = show_with_schedule(reader->store, id, &info, &job, &schedule, error);
         if (status == DDBLOCK_OK) {
             status = listing_add_job(locks, id, &info, &job, &schedule, error);
         }

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/clock.h"
-#include "ddblock_scheduled.h"
+#include "ddblock_private.h"
 #include "lock/outcome.h"
 #include "lock/release.h"
 #include "lock/scheduled.h"
@@ -89,8 +89,8 @@ static ddblock_status start(struct wait *wait, ddblock_error *error)
     if (options.once_at_unix_ms == 0) {
         options.once_at_unix_ms = session->begun_unix_ms;
     }
-    return scheduled_group_start(session->client, ids, wait->count, &options, &run->schedule,
-                                 run->alarm_ms, &wait->group, error);
+    return group_start_for_tool(session->client, ids, wait->count, &options, &run->schedule,
+                                run->alarm_ms, &wait->group, error);
 }
 
 /* Warns once, with the cause, if the store has not answered for so long that the library would have
@@ -115,8 +115,7 @@ static int64_t save_sightings(struct wait *wait, const struct acquisition *curre
 {
     int64_t waited_ms = waiting_ms(&wait->waiting);
 
-    if (!scheduled_awaits_take_over(current->lock) &&
-        !waiting_suspicion(current->lock).looks_dead) {
+    if (!lock_awaits_take_over(current->lock) && !waiting_suspicion(current->lock).looks_dead) {
         return INT64_MAX;
     }
     if (waited_ms >= wait->save_ms) {

@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "ddblock_scheduled.h"
+#include "ddblock_private.h"
 #include "output/exit.h"
 
 /* Opens a separate store and closes it again, because no store may be open while a schedule is
@@ -16,7 +16,7 @@ static bool read_job(const struct location *location, ddblock_job *ret_job,
     ddblock_error error = {0};
     ddblock_info info = {0};
     bool found = location_open(location, NULL, &store, &error) == DDBLOCK_OK &&
-                 scheduled_show(store, &id, &info, ret_job, ret_schedule, NULL) == DDBLOCK_OK;
+                 show_with_schedule(store, &id, &info, ret_job, ret_schedule, NULL) == DDBLOCK_OK;
 
     ddblock_store_close(store);
     return found;

@@ -19,7 +19,8 @@ struct job_schedule {
     char zone[JOB_ZONE_SIZE];
     char expression[JOB_EXPRESSION_SIZE];
     /* The time from when the last scheduled run was due until the next one is due, or 0 if the log
-     * no longer has that run. This field is not stored: scheduled_show takes it from the log. */
+     * no longer has that run. This field is not stored: show_with_schedule takes it from the log.
+     */
     int64_t last_gap_ms;
 };
 

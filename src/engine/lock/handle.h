@@ -97,11 +97,6 @@ void lock_stop_awaiting(struct ddblock_lock *lock);
 /* Removes the lock and its events from the client's lists. */
 void lock_leave_client(struct ddblock_lock *lock);
 
-/* These implement their namesakes of ddblock_scheduled.h, in query.c. */
-bool lock_awaits_take_over(const struct ddblock_lock *lock);
-bool lock_gave_up_on_dead(const struct ddblock_lock *lock);
-bool lock_saw_renewal(const struct ddblock_lock *lock);
-
 /* These implement ddblock_acquire_start, ddblock_acquire_wait, ddblock_lock_ensure and
  * ddblock_lock_fence. */
 ddblock_status lock_start(struct ddblock_client *client, const ddblock_id *id,

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "ddblock_private.h"
 #include "engine/inspect/job_info.h"
 
 bool lock_job_create(struct lock_task *task, enum job_cause cause, int64_t period_ms,
@@ -206,7 +207,7 @@ void lock_job_set_result(struct ddblock_lock *lock, ddblock_result result, int e
     (void)pthread_mutex_unlock(&lock->engine->mutex);
 }
 
-struct job_schedule lock_job_found(struct ddblock_lock *lock)
+struct job_schedule lock_stored_schedule(struct ddblock_lock *lock)
 {
     const struct lock_job *job = lock->tasks[0].job;
     struct job_schedule found = {0};

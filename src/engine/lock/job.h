@@ -36,7 +36,4 @@ void lock_job_step(struct lock_task *task, const struct request *request,
 /* Implements ddblock_lock_set_result. */
 void lock_job_set_result(struct ddblock_lock *lock, ddblock_result result, int exit_status);
 
-/* Implements scheduled_found. */
-struct job_schedule lock_job_found(struct ddblock_lock *lock);
-
 #endif

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/status.h"
+#include "ddblock_private.h"
 #include "engine/inspect/info.h"
 #include "engine/lock/exclusive.h"
 

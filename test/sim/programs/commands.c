@@ -3,7 +3,7 @@
 
 #include "base/clock.h"
 #include "conventions/owner.h"
-#include "ddblock_scheduled.h"
+#include "ddblock_private.h"
 #include "lock/pausing.h"
 #include "sim/programs/fleet.h"
 #include "sim/programs/threads.h"
@@ -78,8 +78,8 @@ static ddblock_status acquire_as_tool(const struct command *command, ddblock_cli
     ddblock_id ids[LOCKS] = {ddblock_id_string(item_names[0]),
                              ddblock_id_string(item_names[ITEMS_MAX])};
     ddblock_group *group = NULL;
-    ddblock_status status = scheduled_group_start(client, ids, command->lock_count,
-                                                  &command->options, &none, 0, &group, NULL);
+    ddblock_status status = group_start_for_tool(client, ids, command->lock_count,
+                                                 &command->options, &none, 0, &group, NULL);
 
     assert(status == DDBLOCK_OK && command->lock == 0);
     status = ddblock_group_wait(group, DDBLOCK_FOREVER, NULL);

@@ -1,0 +1,39 @@
+/* ddblock_private.h - what the tool and the Python package need beyond the public functions. The
+ * shared library does not export these. */
+#ifndef DDBLOCK_PRIVATE_H
+#define DDBLOCK_PRIVATE_H
+
+#include "conventions/job_schedule.h"
+#include "ddblock/ddblock.h"
+
+/* Like ddblock_group_start, but the run also records its schedule, unless schedule->id is 0.
+ * alarm_ms is how long after this run's due time the job becomes late, or 0 if the next scheduled
+ * time decides that (see struct job_gaps). The schedule must stay valid until the group is
+ * closed. Every such acquisition waits for a dead holder as long as a job does by default. */
+ddblock_status group_start_for_tool(ddblock_client *client, const ddblock_id *ids, size_t count,
+                                    const ddblock_acquire_options *options,
+                                    const struct job_schedule *schedule, int64_t alarm_ms,
+                                    ddblock_group **ret_group, ddblock_error *error);
+
+/* True if the acquisition's timeout has passed, but it waits on to take over from a dead holder. */
+bool lock_awaits_take_over(const ddblock_lock *lock);
+
+/* True if the acquisition has ended with DDBLOCK_NOT_ACQUIRED instead of waiting for a holder that
+ * looks dead. The Python package then logs a skipped job as a warning. */
+bool lock_gave_up_on_dead(const ddblock_lock *lock);
+
+/* True if the acquisition has seen a heartbeat of the holder that it waits for. */
+bool lock_saw_renewal(const ddblock_lock *lock);
+
+/* Returns the schedule that was stored in the job's item before this run wrote its own. */
+struct job_schedule lock_stored_schedule(ddblock_lock *lock);
+
+/* Like ddblock_show_job, but also reads the job's schedule, with the same request. */
+ddblock_status show_with_schedule(ddblock_store *store, const ddblock_id *id,
+                                  ddblock_info *ret_info, ddblock_job *ret_job,
+                                  struct job_schedule *ret_schedule, ddblock_error *error);
+
+/* Returns the schedule of the job that ddblock_list_job returns. */
+const struct job_schedule *list_schedule(const ddblock_list *list);
+
+#endif
