@@ -119,8 +119,12 @@ void queue_observe(const struct step *step)
     }
     if (first) {
         queue->number = machine->config.is_pause ? NUMBER_OF_PAUSE : pick_number(step);
-        queue->picked_at = step->event->now;
-        queue->first_token = seen->token;
+    }
+    /* A queue often forms behind an unusually slow holder, so that one does not set the pace. */
+    if (first || (!queue->has_moved && seen->token != queue->pace_token)) {
+        queue->has_moved = !first;
+        queue->pace_since = step->event->now;
+        queue->pace_token = seen->token;
     }
     /* If the token keeps rising while the same waiter is first, that waiter is presumed dead
      * (PASSED_MAX). A pause raises the token too, but is allowed to go first, so it restarts the
@@ -169,16 +173,16 @@ bool queue_must_join(const struct step *step)
 
 /* Returns the time until the next poll. A waiter that has not joined the queue yet sleeps for half
  * of the time that it has waited so far. A waiter in the queue sleeps for about half of the time
- * that it still expects to wait, estimated from how long each holder has taken so far. That
- * measurement begins at the store's first reply: time spent earlier in the client's wait list would
- * make each holder seem slower than it is. */
+ * that it still expects to wait, estimated from how long each holder has taken so far. Both
+ * count from pace_since. Time spent earlier, in the client's wait list or behind the first holder,
+ * would make each holder seem slower than it is. */
 struct duration queue_poll_period(const struct step *step, struct duration usual)
 {
     const struct machine *machine = step->machine;
     const struct queue_place *queue = &machine->queue;
     uint32_t ahead = (uint32_t)queue_ahead(machine);
-    struct duration waited = instant_until(queue->picked_at, step->event->now);
-    uint64_t turns = queue->token > queue->first_token ? queue->token - queue->first_token : 0;
+    struct duration waited = instant_until(queue->pace_since, step->event->now);
+    uint64_t turns = queue->token > queue->pace_token ? queue->token - queue->pace_token : 0;
     struct duration turn = {waited.ns / (int64_t)(turns + 1)};
     struct duration most = duration_from_ms(POLL_MS_IN_QUEUE_MAX);
 

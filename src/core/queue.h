@@ -12,9 +12,14 @@ enum { QUEUE_LENGTH = DDBLOCK_QUEUE_LENGTH };
 
 struct queue_place {
     int64_t number; /* 0: the store has not answered yet, or the acquisition is not fair */
-    struct instant picked_at; /* when the number was picked */
-    uint64_t first_token;     /* the lock's token at that time */
-    bool is_new;              /* the number was picked at the last reply */
+
+    /* The waiter measures the queue's pace from this time and token: at first those of the first
+     * reply, and then those of the first change of holder. */
+    struct instant pace_since;
+    uint64_t pace_token;
+    bool has_moved; /* that change has been seen */
+
+    bool is_new; /* the number was picked at the last reply */
 
     /* When the waiter began to give way to those ahead of it. This time restarts whenever one of
      * the next three fields changes. */

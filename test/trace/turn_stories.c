@@ -237,3 +237,30 @@ TEST(a_fair_waiter_from_the_wait_list_polls_soon)
     world_run(&w, 10100);
     assert_in_range(w.requests, 4, 10); /* ACQUIRE, JOIN, and polls */
 }
+
+/* If the 20 s counted toward the pace, it would go on polling every 750 ms. */
+TEST(a_fair_waiter_leaves_the_first_holder_out_of_the_pace)
+{
+    struct world w = world_open();
+    struct record record = world_record("slow", 4, 60000);
+    struct machine_params params = PATIENCE_FOREVER;
+
+    w.quiet = true;
+    params.fair = true;
+    (void)queue_numbers_add(&record.waiters, 77);
+    world_put(&w, record);
+    world_acquire(&w, A, params);
+    world_run(&w, 20000);
+
+    w.requests = 0;
+    w.item.token++;
+    world_run(&w, 21500);
+    assert_in_range(w.requests, 6, 12);
+
+    /* The second holder is slow too, and that does count. */
+    world_run(&w, 40000);
+    w.requests = 0;
+    w.item.token++;
+    world_run(&w, 41500);
+    assert_in_range(w.requests, 1, 3);
+}
