@@ -7,8 +7,6 @@
 #include <curl/curl.h>
 
 #include "base/buffer.h"
-#include "net/ca_bundle.h"
-#include "net/ca_runtime.h"
 
 /* Sets an option, and clears ok if that fails or easy is NULL. The caller checks ok once, after the
  * last option. */
@@ -17,29 +15,6 @@
 
 /* Initialises libcurl, once in a process. If that fails, curl_easy_init() tries again. */
 void http_curl_init(void);
-
-/* Returns the file of CA certificates to use: ca_file if it is not NULL, otherwise libcurl's
- * default. The libcurl that scripts/release builds has no default, so the system's file is used
- * instead. If the default or system file cannot be read, SSL_CERT_FILE can name another. */
-const char *http_curl_ca_file(const char *ca_file);
-
-/* The certificates that connections trust. */
-struct http_curl_trust {
-    struct ca_bundle bundle;
-    struct buffer text; /* the result of ca_runtime_combine() */
-    bool is_default;    /* no CA file was given */
-    bool on_demand;     /* if false, libcurl reads the CA file itself */
-};
-
-/* Call it after http_curl_init(). ca_file is not copied; NULL means the system's CA file
- * and the runtime's certificates. proxy is a URL or NULL. False if there is no memory. */
-bool http_curl_trust_init(struct http_curl_trust *trust, const char *ca_file,
-                          struct ca_runtime runtime, const char *proxy);
-
-void http_curl_trust_finish(struct http_curl_trust *trust);
-
-/* Sets the minimum TLS version and the trusted certificates. False if there is no memory. */
-bool http_curl_set_tls(CURL *easy, struct http_curl_trust *trust);
 
 /* The CURLOPT_OPENSOCKETFUNCTION that http_curl_restrict() sets. Its sockets are closed on exec. */
 curl_socket_t http_curl_open_socket(void *user, curlsocktype purpose,

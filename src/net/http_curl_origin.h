@@ -5,6 +5,7 @@
 #include "net/http_curl.h"
 #include "net/http_curl_common.h"
 #include "net/http_curl_sockets.h"
+#include "net/http_curl_trust.h"
 #include "net/route.h"
 #include "wire/url.h"
 
