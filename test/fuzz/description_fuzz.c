@@ -2,7 +2,7 @@
 #include "fuzz.h"
 
 #include "base/text.h"
-#include "store/dynamodb/fault.h"
+#include "store/dynamodb/advice.h"
 #include "wire/json_text.h"
 
 static const struct dynamodb_table table = {
@@ -67,7 +67,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     assert(text_is_utf8(bytes_from_string(reply.message)));
     read_description(body);
     (void)dynamodb_reply_has_table_status(&reply, "Table", "ACTIVE");
-    (void)dynamodb_fault_explain(&reply, &scene, &error);
+    (void)dynamodb_explain_fault(&reply, &scene, &error);
     check_sentence(&error);
     return 0;
 }

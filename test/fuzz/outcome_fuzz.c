@@ -2,6 +2,7 @@
  * choose the request, the HTTP status, the headers and what is known of the clock. */
 #include "fuzz.h"
 
+#include "store/dynamodb/fault.h"
 #include "store/dynamodb/outcome.h"
 #include "wire/json_text.h"
 

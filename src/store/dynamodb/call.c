@@ -5,6 +5,7 @@
 #include "base/random.h"
 #include "base/status.h"
 #include "core/pace.h"
+#include "store/dynamodb/advice.h"
 #include "store/dynamodb/fault.h"
 #include "store/dynamodb/outcome.h"
 
@@ -57,7 +58,7 @@ static ddblock_status explain(struct dynamodb_call *call, struct attempt *attemp
         .aws = aws_session_describe(call->link->session),
     };
     bool clock_corrected = aws_session_skew_differs(call->link->session, attempt->skew_ms);
-    ddblock_status status = dynamodb_fault_explain(answer, &scene, error);
+    ddblock_status status = dynamodb_explain_fault(answer, &scene, error);
 
     attempt->by_credentials = dynamodb_fault_is_credentials(answer);
     attempt->may_mend =

@@ -3,7 +3,7 @@
 #define STORE_DYNAMODB_OUTCOME_H
 
 #include "net/http.h"
-#include "store/dynamodb/fault.h"
+#include "store/dynamodb/advice.h"
 #include "store/store.h"
 
 struct dynamodb_question {

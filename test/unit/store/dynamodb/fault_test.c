@@ -1,6 +1,7 @@
 /* fault_test.c - sentences for faults of tables that are named or keyed unusually. */
 #include "support/testing.h"
 
+#include "store/dynamodb/advice.h"
 #include "store/dynamodb/fault.h"
 
 static const struct dynamodb_scene usual = {
@@ -15,7 +16,7 @@ static void expect(const struct dynamodb_scene *scene, const char *code, const c
     ddblock_error error = {0};
 
     (void)snprintf(reply.code, sizeof(reply.code), "%s", code);
-    (void)dynamodb_fault_explain(&reply, scene, &error);
+    (void)dynamodb_explain_fault(&reply, scene, &error);
     if (strstr(error.message, words) == NULL) {
         fail_msg("\"%s\" is not in: %s", words, error.message);
     }
@@ -80,12 +81,12 @@ TEST(a_denial_is_read_to_its_end)
         "User: arn:aws:sts::111122223333:assumed-role/%0300d is not authorized to perform: "
         "dynamodb:UpdateItem on resource: x with an explicit deny in a policy",
         0);
-    assert_int_equal(dynamodb_fault_explain(&reply, &usual, &error), DDBLOCK_DENIED);
+    assert_int_equal(dynamodb_explain_fault(&reply, &usual, &error), DDBLOCK_DENIED);
     assert_non_null(strstr(error.message, "explicitly: remove that"));
     (void)snprintf(
         reply.message, sizeof(reply.message),
         "User: x is not authorized to perform: kms:Decrypt on resource: arn:k because no");
-    assert_int_equal(dynamodb_fault_explain(&reply, &usual, &error), DDBLOCK_DENIED);
+    assert_int_equal(dynamodb_explain_fault(&reply, &usual, &error), DDBLOCK_DENIED);
     assert_non_null(strstr(error.message, "{\"Effect\":\"Allow\",\"Action\":\"kms:Decrypt\","
                                           "\"Resource\":\"arn:k\"}"));
 }
@@ -111,13 +112,13 @@ TEST(a_denial_names_the_policy_however_long_the_role_is)
     for (size_t i = 0; i < sizeof(reasons) / sizeof(reasons[0]); i++) {
         (void)snprintf(reply.message, sizeof(reply.message), "User: %0300d %s", 0, reasons[i][0]);
         for (size_t j = 0; j < sizeof(scenes) / sizeof(scenes[0]); j++) {
-            assert_int_equal(dynamodb_fault_explain(&reply, &scenes[j], &error), DDBLOCK_DENIED);
+            assert_int_equal(dynamodb_explain_fault(&reply, &scenes[j], &error), DDBLOCK_DENIED);
             assert_non_null(strstr(error.message, reasons[i][1]));
             assert_null(strstr(error.message, "this would allow it"));
         }
     }
     (void)snprintf(reply.message, sizeof(reply.message), "because no identity-based policy allows");
-    assert_int_equal(dynamodb_fault_explain(&reply, &usual, &error), DDBLOCK_DENIED);
+    assert_int_equal(dynamodb_explain_fault(&reply, &usual, &error), DDBLOCK_DENIED);
     assert_non_null(strstr(error.message, "this would allow it"));
 }
 
@@ -127,7 +128,7 @@ TEST(a_denial_by_kms_names_its_permission_even_if_kms_does_not)
                                          .message = "KMS key access denied error: no access"};
     ddblock_error error = {0};
 
-    assert_int_equal(dynamodb_fault_explain(&reply, &usual, &error), DDBLOCK_DENIED);
+    assert_int_equal(dynamodb_explain_fault(&reply, &usual, &error), DDBLOCK_DENIED);
     assert_non_null(strstr(error.message, "\"Action\":\"kms:Decrypt\""));
     assert_null(strstr(error.message, "dynamodb:"));
 }
@@ -139,7 +140,7 @@ TEST(a_query_with_a_key_too_many_is_about_the_keys)
         .message = "The number of query conditions (2) exceeds the number of key attributes "
                    "defined in the schema (1)"};
 
-    assert_int_equal(dynamodb_fault_explain(&reply, &usual, NULL), DDBLOCK_WRONG_SCHEMA);
+    assert_int_equal(dynamodb_explain_fault(&reply, &usual, NULL), DDBLOCK_WRONG_SCHEMA);
 }
 
 TEST(what_helps_against_throttling)
@@ -157,7 +158,7 @@ TEST(what_helps_against_throttling)
 
     for (size_t i = 0; i < sizeof(reasons) / sizeof(reasons[0]); i++) {
         (void)snprintf(reply.reason, sizeof(reply.reason), "%s", reasons[i][0]);
-        assert_int_equal(dynamodb_fault_explain(&reply, &usual, &error), DDBLOCK_THROTTLED);
+        assert_int_equal(dynamodb_explain_fault(&reply, &usual, &error), DDBLOCK_THROTTLED);
         if (strstr(error.message, reasons[i][1]) == NULL) {
             fail_msg("\"%s\" is not in: %s", reasons[i][1], error.message);
         }
@@ -210,13 +211,13 @@ TEST(the_spellings_of_dynamodb_local_are_understood)
 
     for (size_t i = 0; i < sizeof(about_keys) / sizeof(about_keys[0]); i++) {
         reply = local_reply(invalid, about_keys[i]);
-        assert_int_equal(dynamodb_fault_explain(&reply, &usual, &error), DDBLOCK_WRONG_SCHEMA);
+        assert_int_equal(dynamodb_explain_fault(&reply, &usual, &error), DDBLOCK_WRONG_SCHEMA);
     }
     reply = local_reply(invalid, "Something else");
-    assert_int_not_equal(dynamodb_fault_explain(&reply, &usual, &error), DDBLOCK_WRONG_SCHEMA);
+    assert_int_not_equal(dynamodb_explain_fault(&reply, &usual, &error), DDBLOCK_WRONG_SCHEMA);
     reply = local_reply("com.amazonaws.dynamodb.v20120810#ResourceNotFoundException",
                         "Cannot do operations on a non-existent table");
-    assert_int_equal(dynamodb_fault_explain(&reply, &usual, &error), DDBLOCK_NO_TABLE);
+    assert_int_equal(dynamodb_explain_fault(&reply, &usual, &error), DDBLOCK_NO_TABLE);
     reply = local_reply("com.amazonaws.dynamodb.v20120810#ConditionalCheckFailedException",
                         "The conditional request failed");
     assert_true(dynamodb_fault_is_refusal(&reply));

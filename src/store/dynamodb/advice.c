@@ -1,0 +1,473 @@
+/* advice.c - explains DynamoDB's errors and the state of a table to people.
+ *
+ * Where this file matches the text of AWS's messages, it only chooses words. The matches that
+ * decide a status or a retry are in fault.c. */
+#include "store/dynamodb/advice.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "aws/denial.h"
+#include "base/status.h"
+#include "base/text.h"
+#include "conventions/option_names.h"
+#include "store/dynamodb/fault.h"
+#include "store/dynamodb/request.h"
+#include "wire/arn.h"
+
+/* ------------------------------------------------------------------ a missing table */
+
+#define NO_TABLE                                                                                   \
+    "there is no table \"%s\" at this endpoint, region %s; if region and account are right, "
+
+/* The characters that need no quotes in a shell. */
+#define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:@"
+
+/* A message that ends with a command. */
+struct hint {
+    char text[STORE_MESSAGE_SIZE];
+    size_t used;
+    bool unprintable; /* a word of the command cannot be shown as it is */
+};
+
+static void add(struct hint *hint, const char *text)
+{
+    hint->used = text_append(hint->text, sizeof(hint->text), hint->used, "%s", text);
+}
+
+/* Appends `before` as it is, and then the value, quoted for a shell. */
+static void add_value(struct hint *hint, const char *before, const char *value)
+{
+    char shown[sizeof(hint->text)];
+
+    add(hint, before);
+    if (value[0] != '\0' && value[strspn(value, PLAIN)] == '\0') {
+        add(hint, value);
+        return;
+    }
+    if (strcmp(text_escape(shown, sizeof(shown), bytes_from_string(value)), value) != 0) {
+        hint->unprintable = true;
+    }
+    add(hint, "'");
+    for (const char *at = value; *at != '\0'; at++) {
+        add(hint, *at == '\'' ? "'\"'\"'" : (const char[]){*at, '\0'});
+    }
+    add(hint, "'");
+}
+
+static bool is_string(char type)
+{
+    return type != DDBLOCK_KEY_NUMBER && type != DDBLOCK_KEY_BINARY;
+}
+
+/* Appends an option of the form NAME:TYPE. The tool takes the text after the last colon as the
+ * type, so a name that contains a colon needs even the default type, S, spelled out. */
+static void add_key(struct hint *hint, const char *option, const char *name, char type)
+{
+    add_value(hint, option, name);
+    if (!is_string(type)) {
+        add(hint, type == DDBLOCK_KEY_NUMBER ? ":N" : ":B");
+    } else if (strchr(name, ':') != NULL) {
+        add(hint, ":S");
+    }
+}
+
+/* Appends the command that creates the table. AWS_PROFILE is not turned into --profile, because the
+ * command could then use other credentials: access keys in the environment override AWS_PROFILE,
+ * but not --profile. */
+static void add_command(struct hint *hint, const struct dynamodb_scene *scene)
+{
+    const struct dynamodb_table *table = scene->table;
+    const struct aws_description *aws = &scene->aws;
+
+    if (aws->profile_option == NULL && aws->profile_variable != NULL) {
+        add_value(hint, " AWS_PROFILE=", aws->profile_variable);
+    }
+    add(hint, " ");
+    add(hint, wording_entry(WORDING_TABLE_CREATE));
+    add_value(hint, " --region ", aws->region);
+    if (aws->custom_endpoint != NULL) {
+        add_value(hint, " --endpoint ", aws->custom_endpoint);
+    }
+    if (aws->profile_option != NULL) {
+        add_value(hint, " --profile ", aws->profile_option);
+    }
+    if (aws->ca_file != NULL) {
+        add_value(hint, " --ca-file ", aws->ca_file);
+    }
+    if (strcmp(table->partition_key, "id") != 0 || !is_string(scene->partition_type)) {
+        add_key(hint, " --partition-key ", table->partition_key, scene->partition_type);
+    }
+    if (dynamodb_table_has_sort_key(table)) {
+        add_key(hint, " --sort-key ", table->sort_key, scene->sort_type);
+    }
+    add_value(hint, table->name[0] == '-' ? " -- " : " ", table->name);
+}
+
+/* Says that the table is missing, and what creates it. For the tool, that is a shell command with
+ * the same endpoint, profile and keys. */
+static ddblock_status explain_no_table(const struct dynamodb_scene *scene, ddblock_error *error)
+{
+    const char *name = scene->table->name;
+    const char *region = scene->aws.region;
+    struct hint hint = {0};
+
+    if (strncmp(name, "arn:", 4) == 0) { /* CreateTable takes names only */
+        return status_set(error, DDBLOCK_NO_TABLE,
+                          "there is no table %s: are region, account and name right?", name);
+    }
+    if (wording_entry(WORDING_TABLE_CREATE)[0] == '\0') {
+        return status_set(error, DDBLOCK_NO_TABLE, NO_TABLE "%s creates it", name, region,
+                          option_name("ddblock_table_create"));
+    }
+    hint.used =
+        text_append(hint.text, sizeof(hint.text), 0, NO_TABLE "create it with:", name, region);
+    add_command(&hint, scene);
+    /* A command that is truncated or escaped would create a different table. */
+    if (hint.unprintable || hint.used + 1 == sizeof(hint.text)) {
+        return status_set(error, DDBLOCK_NO_TABLE, NO_TABLE "'%s' with the same options creates it",
+                          name, region, wording_entry(WORDING_TABLE_CREATE));
+    }
+    return status_set(error, DDBLOCK_NO_TABLE, "%s", hint.text);
+}
+
+/* ------------------------------------------------------------------ denials */
+
+/* Writes the resource that a policy must name to allow the operation. */
+static void write_resource(const struct dynamodb_scene *scene, char target[ARN_SIZE])
+{
+    struct arn_table table = {scene->table->name, partition_of(scene->aws.region)->name,
+                              scene->aws.region, scene->aws.account_id};
+
+    if (strcmp(scene->operation, "DescribeGlobalTable") == 0) {
+        (void)arn_write_global_table(&table, target);
+    } else {
+        (void)arn_write_table(&table, target);
+    }
+}
+
+/* AWS's message about a wrong signature can quote the request, and with it the session token. Such
+ * a message is never passed on. */
+static bool is_about_signature(const char *code)
+{
+    return strstr(code, "Signature") != NULL;
+}
+
+/* Explains that AWS refuses the credentials or the signature. */
+static ddblock_status explain_identity(const char *code, const struct dynamodb_scene *scene,
+                                       ddblock_error *error)
+{
+    const char *keys =
+        scene->aws.credentials_from != NULL ? scene->aws.credentials_from : "nowhere";
+
+    if (strstr(code, "ExpiredToken") != NULL) {
+        return status_set(error, DDBLOCK_DENIED,
+                          "the keys from %s have expired, so DynamoDB denies %s on table \"%s\": "
+                          "get new ones there",
+                          keys, scene->operation, scene->table->name);
+    }
+    if (is_about_signature(code)) {
+        return status_set(error, DDBLOCK_DENIED,
+                          "DynamoDB denies %s on table \"%s\" (%s): is the secret access key from "
+                          "%s, the region %s or this machine's clock wrong?",
+                          scene->operation, scene->table->name, code, keys, scene->aws.region);
+    }
+    return status_set(
+        error, DDBLOCK_DENIED,
+        "DynamoDB does not know the access key from %s (%s at %s on table \"%s\"): was it deleted, "
+        "is its session token missing, or does it belong to another partition than region %s?",
+        keys, code, scene->operation, scene->table->name, scene->aws.region);
+}
+
+/* Copies the word that follows a phrase in the message. False if the phrase is not there. */
+static bool find_word(const char *message, const char *before, char *target, size_t size)
+{
+    const char *word = strstr(message, before);
+
+    if (word == NULL) {
+        return false;
+    }
+    word += strlen(before);
+    (void)text_escape(target, size, bytes_from(word, strcspn(word, " ")));
+    return true;
+}
+
+/* Returns advice for a denied request that returns the whole item, or "". A policy that follows
+ * AWS's example for restricting attributes denies such requests (DynamoDB guide, "Using IAM policy
+ * conditions for fine-grained access control"). We ask for the whole item anyway: if we named the
+ * attributes, each one that a later version adds would break the policies of existing users. */
+static const char *condition_advice(const struct dynamodb_scene *scene)
+{
+    if (scene->returns_item) {
+        return "; a condition on dynamodb:ReturnValues must allow ALL_NEW";
+    }
+    return strcmp(scene->operation, "GetItem") == 0
+               ? "; a condition on dynamodb:Select must allow ALL_ATTRIBUTES"
+               : "";
+}
+
+/* Recognises a denial by KMS. Its message begins with "KMS key access denied error". The rest comes
+ * from KMS, and only sometimes has the form "User: … is not authorized to perform: kms:Decrypt on
+ * resource: … because …". */
+static bool is_about_kms(const char *message)
+{
+    return strstr(message, "KMS key access denied") != NULL ||
+           strstr(message, "to perform: kms:") != NULL;
+}
+
+static ddblock_status explain_kms(const char *message, const struct dynamodb_scene *scene,
+                                  ddblock_error *error)
+{
+    const char *blamed = denial_policy(message);
+    char action[64] = "Decrypt";
+    char key[160] = "THE KEY'S ARN";
+
+    if (find_word(message, "to perform: kms:", action, sizeof(action))) {
+        (void)find_word(message, "on resource: ", key, sizeof(key));
+    }
+    return status_set(error, DDBLOCK_DENIED,
+                      "DynamoDB denies %s on table \"%s\", which is encrypted with a KMS key that "
+                      "kms:%s is denied for%s%s; the key's policy and yours must allow it: "
+                      "{\"Effect\":\"Allow\",\"Action\":\"kms:%s\",\"Resource\":\"%s\"}",
+                      scene->operation, scene->table->name, action, blamed != NULL ? " by " : "",
+                      blamed != NULL ? blamed : "", action, key);
+}
+
+/* Names the denied action and table, and the policy that would allow it. AWS's own message comes
+ * last, because it may be cut. */
+static ddblock_status explain_denial(const struct dynamodb_reply *reply, const char *code,
+                                     const char *words, const struct dynamodb_scene *scene,
+                                     ddblock_error *error)
+{
+    const char *blamed = denial_policy(reply->message);
+    const char *policy = blamed != NULL ? blamed : "a policy";
+    char arn[ARN_SIZE];
+
+    if (is_about_kms(reply->message)) {
+        return explain_kms(reply->message, scene, error);
+    }
+    write_resource(scene, arn);
+    /* AWS's message is the same whether the policy lacks the action, or has a condition that the
+     * request does not meet. So the advice covers both. */
+    if (scene->test_key != NULL) {
+        return status_set(error, DDBLOCK_DENIED,
+                          "DynamoDB denies %s on a test item. If %s has a condition on "
+                          "dynamodb:LeadingKeys, your locks may still work: add \"%s\" to the "
+                          "keys that it allows. Otherwise it must allow dynamodb:%s on %s (%s: %s)",
+                          scene->operation, blamed != NULL ? blamed : "the policy", scene->test_key,
+                          scene->operation, arn, code, words);
+    }
+    if (strstr(reply->message, "explicit deny") != NULL) {
+        return status_set(
+            error, DDBLOCK_DENIED, "%s denies dynamodb:%s on %s%s explicitly: remove that (%s: %s)",
+            policy, scene->operation, arn,
+            scene->names_waiters ? ", or the attribute \"waiters\" for the queue," : "", code,
+            words);
+    }
+    if (scene->names_waiters || (blamed != NULL && strcmp(blamed, DENIAL_OWN_POLICY) != 0)) {
+        return status_set(
+            error, DDBLOCK_DENIED,
+            "DynamoDB denies %s on table \"%s\"; %s must allow dynamodb:%s on %s%s%s (%s: %s)",
+            scene->operation, scene->table->name, policy, scene->operation, arn,
+            scene->names_waiters ? " and, if it lists attributes, \"waiters\" for the queue" : "",
+            condition_advice(scene), code, words);
+    }
+    return status_set(error, DDBLOCK_DENIED,
+                      "DynamoDB denies %s on table \"%s\"; this would allow it: "
+                      "{\"Effect\":\"Allow\",\"Action\":\"dynamodb:%s\",\"Resource\":\"%s\"}%s "
+                      "(%s: %s)",
+                      scene->operation, scene->table->name, scene->operation, arn,
+                      condition_advice(scene), code, words);
+}
+
+/* ------------------------------------------------------------------ other errors */
+
+/* The advice depends on the limit that was exceeded (API reference, ThrottlingReason). */
+static const char *throttling_advice(const char *reason)
+{
+    static const char *const advice[][2] = {
+        {"ProvisionedThroughputExceeded", "give the table more capacity, or on-demand billing"},
+        {"MaxOnDemandThroughputExceeded", "raise the table's maximum throughput"},
+        {"AccountLimitExceeded", "ask AWS for a higher quota of the account"},
+        {"KeyRangeThroughputExceeded",
+         "there are too many requests for locks with one partition key"},
+    };
+
+    for (size_t i = 0; i < sizeof(advice) / sizeof(advice[0]); i++) {
+        if (strstr(reason, advice[i][0]) != NULL) {
+            return advice[i][1];
+        }
+    }
+    return "if its capacity is provisioned, give it more";
+}
+
+static ddblock_status explain_keys(const char *words, const struct dynamodb_scene *scene,
+                                   ddblock_error *error)
+{
+    const struct dynamodb_table *table = scene->table;
+    bool has_sort_key = dynamodb_table_has_sort_key(table);
+    char escaped[2][64];
+
+    (void)text_escape(escaped[0], sizeof(escaped[0]), bytes_from_string(table->partition_key));
+    (void)text_escape(escaped[1], sizeof(escaped[1]), bytes_from_string(table->sort_key));
+    return status_set(error, DDBLOCK_WRONG_SCHEMA,
+                      "%s: the keys of table \"%s\" are not \"%s\"%s%s%s with the types of the "
+                      "lock's id: %s",
+                      scene->operation, table->name, escaped[0],
+                      has_sort_key ? " and \"" : " alone", escaped[1], has_sort_key ? "\"" : "",
+                      words);
+}
+
+ddblock_status dynamodb_explain_fault(const struct dynamodb_reply *reply,
+                                      const struct dynamodb_scene *scene, ddblock_error *error)
+{
+    ddblock_status status = dynamodb_fault_status(reply);
+    const char *table = scene->table->name;
+    char code[64];
+    char reason[64];
+    char words[256];
+
+    text_escape(reason, sizeof(reason), bytes_from_string(reply->reason));
+    text_escape(code, sizeof(code), bytes_from_string(reply->code));
+    text_escape(words, sizeof(words), bytes_from_string(reply->message));
+    if (dynamodb_fault_is_conflict(reply)) {
+        return status_set(
+            error, status,
+            "%s on table \"%s\" keeps colliding with transactions on the lock's item, "
+            "such as fenced writes: leave short gaps between them",
+            scene->operation, table);
+    }
+    switch (status) {
+    case DDBLOCK_WRONG_SCHEMA:
+        return explain_keys(words, scene, error);
+    case DDBLOCK_BAD_ITEM:
+        return status_set(
+            error, status,
+            "the lock's item in table \"%s\" is too large to be updated (400 KB): "
+            "'ddblock reset' removes its runs; remove other programs' attributes by hand",
+            table);
+    case DDBLOCK_THROTTLED:
+        return status_set(error, status,
+                          "DynamoDB throttled the request (%s at %s on table \"%s\"): %s",
+                          reply->reason[0] != '\0' ? reason : code, scene->operation, table,
+                          throttling_advice(reply->reason));
+    case DDBLOCK_DENIED:
+        return dynamodb_fault_is_credentials(reply) || is_about_signature(code)
+                   ? explain_identity(code, scene, error)
+                   : explain_denial(reply, code, words, scene, error);
+    case DDBLOCK_NO_TABLE:
+        return explain_no_table(scene, error);
+    case DDBLOCK_UNAVAILABLE:
+        return status_set(error, status, "table \"%s\" is not ready for %s: %s", table,
+                          scene->operation, words);
+    default:
+        return status_set(error, status, "DynamoDB refuses %s on table \"%s\" (%s): %s",
+                          scene->operation, table, code, words);
+    }
+}
+
+/* ------------------------------------------------------------------ a table's description */
+
+/* Enough for two key names of 64 bytes, each with its type. */
+enum { KEYS_SIZE = 160 };
+
+/* Describes a table's keys for a message: "id" (S) and "range" (N), or "id" alone. */
+static void name_keys(const char *partition, char partition_type, const char *sort, char sort_type,
+                      char target[KEYS_SIZE])
+{
+    char escaped[2][64];
+    char types[2][8] = {"", ""};
+
+    (void)text_escape(escaped[0], sizeof(escaped[0]), bytes_from_string(partition));
+    (void)text_escape(escaped[1], sizeof(escaped[1]), bytes_from_string(sort));
+    if (partition_type != 0) {
+        (void)snprintf(types[0], sizeof(types[0]), " (%c)", partition_type);
+    }
+    if (sort_type != 0) {
+        (void)snprintf(types[1], sizeof(types[1]), " (%c)", sort_type);
+    }
+    if (sort[0] != '\0') {
+        (void)snprintf(target, KEYS_SIZE, "\"%s\"%s and \"%s\"%s", escaped[0], types[0], escaped[1],
+                       types[1]);
+    } else {
+        (void)snprintf(target, KEYS_SIZE, "\"%s\"%s alone", escaped[0], types[0]);
+    }
+}
+
+ddblock_status dynamodb_explain_keys(const struct dynamodb_table *table,
+                                     const struct table_description *description,
+                                     char partition_type, char sort_type, ddblock_error *error)
+{
+    char there[KEYS_SIZE];
+    char here[KEYS_SIZE];
+    const char *value = wording_entry(WORDING_KEY_SYNTAX);
+    bool same_names = strcmp(description->partition.name, table->partition_key) == 0 &&
+                      strcmp(description->sort.name, table->sort_key) == 0;
+
+    name_keys(description->partition.name, description->partition.type, description->sort.name,
+              description->sort.type, there);
+    name_keys(table->partition_key, partition_type, table->sort_key, sort_type, here);
+    return status_set(
+        error, DDBLOCK_WRONG_SCHEMA,
+        "table \"%s\" has the keys %s, but the options name %s: %s "
+        "(%s%s, %s%s), or use another table",
+        table->name, there, here,
+        same_names ? "give the lock a name of the table's type, where S is a string and N a number"
+                   : "name those of the table",
+        option_name("partition_key"), value, option_name("sort_key"), value);
+}
+
+/* The API reference (TableDescription, TableStatus) says what each status of a table means. */
+ddblock_status dynamodb_explain_status(const struct dynamodb_table *table,
+                                       const struct table_description *description,
+                                       ddblock_error *error)
+{
+    static const struct {
+        const char *name;
+        ddblock_status status;
+        const char *meaning;
+    } states[] = {
+        {"ACTIVE", DDBLOCK_OK, NULL},
+        {"UPDATING", DDBLOCK_OK, NULL},
+        {"CREATING", DDBLOCK_UNAVAILABLE, "is being created: it can be used in a moment"},
+        {"DELETING", DDBLOCK_NO_TABLE, "is being deleted"},
+        {"INACCESSIBLE_ENCRYPTION_CREDENTIALS", DDBLOCK_DENIED,
+         "cannot be read without its KMS key: let DynamoDB use the key again. After seven days "
+         "without it the table is archived"},
+        {"ARCHIVING", DDBLOCK_NO_TABLE,
+         "is being archived, since its KMS key was missing for seven days: use another table"},
+        {"ARCHIVED", DDBLOCK_NO_TABLE,
+         "was archived, since its KMS key was missing for seven days: use another table"},
+    };
+    char escaped[64];
+
+    for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++) {
+        if (strcmp(description->status, states[i].name) == 0) {
+            return states[i].status == DDBLOCK_OK
+                       ? DDBLOCK_OK
+                       : status_set(error, states[i].status, "table \"%s\" %s", table->name,
+                                    states[i].meaning);
+        }
+    }
+    return status_set(
+        error, DDBLOCK_UNAVAILABLE, "table \"%s\" is %s, not ACTIVE", table->name,
+        text_escape(escaped, sizeof(escaped), bytes_from_string(description->status)));
+}
+
+void dynamodb_explain_failure(const struct dynamodb_table *table,
+                              const struct table_description *description,
+                              const struct submission *submission, ddblock_error *error)
+{
+    char partition_type = 0;
+    char sort_type = 0;
+
+    if (error->status == DDBLOCK_WRONG_SCHEMA) {
+        dynamodb_request_key_types(submission, &partition_type, &sort_type);
+        (void)dynamodb_explain_keys(table, description, partition_type, sort_type, error);
+    } else if (dynamodb_explain_status(table, description, error) == DDBLOCK_OK) {
+        /* DynamoDB did not find the table, although it exists. */
+        (void)status_set(error, DDBLOCK_UNAVAILABLE,
+                         "table \"%s\" was created a moment ago, and can be used soon",
+                         table->name);
+    }
+}
