@@ -11,7 +11,7 @@
 #include "conventions/options.h"
 #include "hold_file/background.h"
 #include "hold_file/held_lock.h"
-#include "hold_file/liveness.h"
+#include "hold_file/background_control.h"
 #include "options/help.h"
 #include "options/location.h"
 #include "options/lock.h"

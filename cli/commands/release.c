@@ -4,7 +4,7 @@
 
 #include "commands/commands.h"
 #include "hold_file/held_lock.h"
-#include "hold_file/liveness.h"
+#include "hold_file/background_control.h"
 #include "hold_file/options.h"
 #include "options/help.h"
 #include "output/exit.h"

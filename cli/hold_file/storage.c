@@ -12,7 +12,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "hold_file/format.h"
-#include "hold_file/liveness.h"
+#include "hold_file/background_control.h"
 #include "output/exit.h"
 
 ddblock_status path_absolute(const char *path, char *target, size_t size, ddblock_error *error)

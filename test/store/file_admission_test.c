@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "ddblock/ddblock.h"
-#include "store/file/log.h"
+#include "store/file/wal.h"
 #include "store/file/waiters.h"
 #include "support/temp_dir.h"
 
@@ -97,7 +97,7 @@ static int set_up(void **state)
     assert_int_equal(ddblock_acquire(holder, &id, NULL, &held, NULL), DDBLOCK_OK);
     (void)snprintf(life, sizeof(life), "%s-life", options.path);
     places = open(life, O_RDWR);
-    admissions = file_log_open(options.path);
+    admissions = file_wal_open(options.path);
     lock_range(places, F_WRLCK, PLACES_BEGIN, 0);
     return 0;
 }

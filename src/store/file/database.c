@@ -10,7 +10,7 @@
 #include "base/text.h"
 #include "store/file/error.h"
 #include "store/file/extra.h"
-#include "store/file/log.h"
+#include "store/file/wal.h"
 #include "store/file/open_files.h"
 #include "store/file/path.h"
 #include "store/file/schema.h"
@@ -286,9 +286,9 @@ ddblock_status file_database_open(const char *path, struct file_database **ret_d
         status = file_path_failed(path, problem, error);
         goto out;
     }
-    file_log_reserve(database->path);
-    database->log_files = file_log_files(database->path);
-    database->log_frames_max = LOG_FRAMES_FOUND_MAX;
+    file_wal_reserve(database->path);
+    database->wal_files = file_wal_files(database->path);
+    database->log_frames_max = WAL_FRAMES_FOUND_MAX;
 
     *ret_database = database;
     database = NULL;
@@ -320,9 +320,9 @@ int file_database_check_place(struct file_database *database)
     int rc = sqlite3_file_control(database->db, "main", SQLITE_FCNTL_HAS_MOVED, &moved);
 
     if (!moved) {
-        struct log_files now = file_log_files(database->path);
+        struct wal_files now = file_wal_files(database->path);
 
-        moved = now.log != database->log_files.log || now.index != database->log_files.index;
+        moved = now.log != database->wal_files.log || now.index != database->wal_files.index;
     }
     return moved ? SQLITE_READONLY_DBMOVED : rc;
 }
@@ -348,7 +348,7 @@ int file_database_begin(struct file_database *database)
     if (rc == SQLITE_OK) {
         rc = file_database_check_place(database);
     }
-    return rc == SQLITE_OK ? file_log_enter(database->db) : rc;
+    return rc == SQLITE_OK ? file_wal_enter(database->db) : rc;
 }
 
 int file_database_commit(struct file_database *database)
@@ -356,7 +356,7 @@ int file_database_commit(struct file_database *database)
     int rc = file_database_run(database, FILE_COMMIT);
 
     if (rc == SQLITE_OK) {
-        file_log_leave(database->db);
+        file_wal_leave(database->db);
     }
     return rc;
 }
@@ -385,16 +385,16 @@ void file_database_tidy(struct file_database *database)
         (!database->has_log_flag && !file_schema_has_log_flag(database->db))) {
         bool flagged = write_log_flag(database, true);
 
-        file_log_copy(database->db);
+        file_wal_copy(database->db);
         database->has_log_flag = write_log_flag(database, false) && flagged;
     } else {
         database->has_log_flag = true;
     }
     /* If the log is still long, a reader has prevented its reset. In that case, the next checkpoint
-     * waits for LOG_FRAMES_AGAIN more frames. */
-    database->log_frames_max = database->log_frames < LOG_FRAMES_MAX
-                                   ? LOG_FRAMES_MAX
-                                   : database->log_frames + LOG_FRAMES_AGAIN;
+     * waits for WAL_FRAMES_AGAIN more frames. */
+    database->log_frames_max = database->log_frames < WAL_FRAMES_MAX
+                                   ? WAL_FRAMES_MAX
+                                   : database->log_frames + WAL_FRAMES_AGAIN;
 }
 
 void file_database_sync_directory(struct file_database *database)
@@ -419,5 +419,5 @@ void file_database_rollback(struct file_database *database)
     if (!sqlite3_get_autocommit(database->db)) {
         (void)file_database_run(database, FILE_ROLLBACK);
     }
-    file_log_leave(database->db);
+    file_wal_leave(database->db);
 }

@@ -11,7 +11,7 @@
 
 #include "base/time.h"
 #include "ddblock/ddblock.h"
-#include "store/file/log.h"
+#include "store/file/wal.h"
 
 /* Selects the row whose id file_row_bind_id has bound. */
 #define FILE_WHERE_ID                                                                              \
@@ -41,7 +41,7 @@ struct file_database {
     int log_frames;     /* the log's length after this connection's last commit */
     int log_frames_max; /* the length at which the next checkpoint is due */
     bool has_log_flag;  /* the file is known to have the log flag (see schema.h) */
-    struct log_files log_files;
+    struct wal_files wal_files;
     bool directory_synced;
 };
 

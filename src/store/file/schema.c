@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "base/bytes.h"
-#include "store/file/log.h"
+#include "store/file/wal.h"
 
 enum {
     APPLICATION_ID = 0x6464626B, /* "ddbk" */
@@ -81,7 +81,7 @@ int file_schema_identify(sqlite3 *db, enum file_content *ret_content)
     }
     *ret_content = size > 0 ? header_content(header) : FILE_EMPTY;
     if (*ret_content == FILE_OURS && read_uint32(header + OFFSET_CACHE_SIZE) == LOG_FLAG &&
-        file_log_is_missing(sqlite3_db_filename(db, "main"))) {
+        file_wal_is_missing(sqlite3_db_filename(db, "main"))) {
         *ret_content = FILE_WITHOUT_LOG;
     }
     return SQLITE_OK;

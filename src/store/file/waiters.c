@@ -20,7 +20,7 @@
 
 #include "base/random.h"
 #include "base/thread.h"
-#include "store/file/log.h"
+#include "store/file/wal.h"
 #include "store/file/range.h"
 
 enum {
@@ -280,7 +280,7 @@ static bool admit(struct file_waiters *waiters)
     if (waiters->admitted || !random_fill(picks, sizeof(picks))) {
         return true;
     }
-    waiters->admission_fd = file_log_open(waiters->path);
+    waiters->admission_fd = file_wal_open(waiters->path);
     if (waiters->admission_fd < 0) {
         return true;
     }

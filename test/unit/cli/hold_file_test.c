@@ -14,7 +14,7 @@
 
 #include "base/clock.h"
 #include "hold_file/format.h"
-#include "hold_file/liveness.h"
+#include "hold_file/background_control.h"
 #include "hold_file/storage.h"
 #include "support/temp_dir.h"
 

@@ -1,6 +1,6 @@
-/* file_log_test.c - SQLite's log is never reset while a checkpoint is under way.
+/* file_wal_test.c - SQLite's log is never reset while a checkpoint is under way.
  *
- * Up to SQLite 3.51.2 locks are lost otherwise: store/file/log.c. The test holds up a
+ * Up to SQLite 3.51.2 locks are lost otherwise: store/file/wal.c. The test holds up a
  * checkpoint in the middle, with a system call that SQLite lets us replace (sqlite3_vfs,
  * xSetSystemCall). */
 #include "support/testing.h"
@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "store/file/log.h"
+#include "store/file/wal.h"
 #include "store/open.h"
 #include "support/temp_dir.h"
 
@@ -246,14 +246,14 @@ TEST_WITH(processes_that_open_the_file_one_after_the_other_find_a_short_log, set
     sqlite3 *db;
 
     backend_destroy(f->store, false);
-    for (int i = 0; i < LOG_FRAMES_FOUND_MAX; i++) {
+    for (int i = 0; i < WAL_FRAMES_FOUND_MAX; i++) {
         struct backend *store = open_store(f);
 
         write_two_frames(store);
         backend_destroy(store, false);
     }
     db = open_plainly(f);
-    assert_in_range(frames_in_log(db), 1, LOG_FRAMES_FOUND_MAX + 2);
+    assert_in_range(frames_in_log(db), 1, WAL_FRAMES_FOUND_MAX + 2);
     (void)sqlite3_close(db);
     f->store = open_store(f);
 }
@@ -264,7 +264,7 @@ TEST_WITH(processes_that_write_once_each_keep_the_log_short, set_up, tear_down)
     struct fixture *f = *state;
     sqlite3 *db;
 
-    for (int i = 0; i < 2 * LOG_FRAMES_FOUND_MAX; i++) {
+    for (int i = 0; i < 2 * WAL_FRAMES_FOUND_MAX; i++) {
         struct request ask_once = {
             .kind = i % 2 ? REQUEST_RELEASE : REQUEST_ACQUIRE, .lease_ms = 600000, .mine_count = 1};
 
@@ -273,6 +273,6 @@ TEST_WITH(processes_that_write_once_each_keep_the_log_short, set_up, tear_down)
         f->store = open_store(f);
     }
     db = open_plainly(f);
-    assert_in_range(frames_in_log(db), 1, LOG_FRAMES_FOUND_MAX);
+    assert_in_range(frames_in_log(db), 1, WAL_FRAMES_FOUND_MAX);
     (void)sqlite3_close(db);
 }

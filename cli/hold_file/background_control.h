@@ -1,7 +1,7 @@
-/* liveness.h - finds out whether the background process of a hold file lives, and asks it to
- * end. */
-#ifndef HOLD_FILE_LIVENESS_H
-#define HOLD_FILE_LIVENESS_H
+/* background_control.h - finds out whether the background process of a hold file lives, and asks it
+ * to end. */
+#ifndef HOLD_FILE_BACKGROUND_CONTROL_H
+#define HOLD_FILE_BACKGROUND_CONTROL_H
 
 #include "hold_file/storage.h"
 

@@ -1,10 +1,10 @@
-/* liveness.c - the background process of a hold file, as other commands see it.
+/* background_control.c - the background process of a hold file, as other commands see it.
  *
  * The background process keeps a flock(2) on its hold file for as long as it lives. Every process
  * that can open the file sees the flock, even if /proc hides processes or the holder is in another
  * PID namespace. The first version of ddblock took no flock. Its hold files have no line
  * "pid-namespace", and are judged by the process id alone. */
-#include "hold_file/liveness.h"
+#include "hold_file/background_control.h"
 
 #include <fcntl.h>
 #include <signal.h>

@@ -1,4 +1,4 @@
-/* log.c - prevents SQLite's log from being reset during a checkpoint.
+/* wal.c - prevents SQLite's log from being reset during a checkpoint.
  *
  * In SQLite 3.7.0 to 3.51.2, a write that resets the log can make the checkpoint mark frames as
  * copied that are not: https://www.sqlite.org/wal.html, section 11, "The WAL-Reset Bug". Their
@@ -8,7 +8,7 @@
  * that in two ways: our checkpoints hold one of those locks, and our writes hold one while another
  * process's checkpoint is under way. One way would be enough if all processes used it. With both,
  * we are also safe beside a program that uses plain SQLite. */
-#include "store/file/log.h"
+#include "store/file/wal.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -20,7 +20,7 @@
 /* The disk space to reserve for the log. A frame is a page with a header
  * (https://www.sqlite.org/fileformat2.html, section 4.1). The extra frames are for writes while a
  * reader prevents the reset of the log. */
-#define RESERVE_BYTES ((off_t)(LOG_FRAMES_MAX + 100) * (4096 + 24))
+#define RESERVE_BYTES ((off_t)(WAL_FRAMES_MAX + 100) * (4096 + 24))
 
 /* SQLite's locks on a log: https://www.sqlite.org/walformat.html, section 2.3.1. */
 enum log_lock { LOCK_CHECKPOINT = 1, LOCK_READ_3 = 6, LOCK_READ_4 = 7 };
@@ -33,7 +33,7 @@ static int change_lock(sqlite3 *db, enum log_lock lock, int change)
     return file->pMethods->xShmLock(file, (int)lock, 1, change);
 }
 
-bool file_log_is_missing(const char *path)
+bool file_wal_is_missing(const char *path)
 {
     char log[PATH_MAX + 8];
 
@@ -41,7 +41,7 @@ bool file_log_is_missing(const char *path)
     return access(log, F_OK) != 0 && errno == ENOENT;
 }
 
-bool file_log_is_orphaned(const char *path)
+bool file_wal_is_orphaned(const char *path)
 {
     char log[PATH_MAX + 8];
     struct stat about = {0};
@@ -52,7 +52,7 @@ bool file_log_is_orphaned(const char *path)
            (stat(path, &about) == 0 ? about.st_size == 0 : errno == ENOENT);
 }
 
-int file_log_open(const char *path)
+int file_wal_open(const char *path)
 {
     char log[PATH_MAX + 8];
 
@@ -62,10 +62,10 @@ int file_log_open(const char *path)
     return open(log, O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
 }
 
-void file_log_reserve(const char *path)
+void file_wal_reserve(const char *path)
 {
     struct stat about = {0};
-    int fd = file_log_open(path);
+    int fd = file_wal_open(path);
 
     if (fd < 0) {
         return;
@@ -86,12 +86,12 @@ static ino_t inode_of(const char *path, const char *suffix)
     return stat(name, &about) == 0 ? about.st_ino : 0;
 }
 
-struct log_files file_log_files(const char *path)
+struct wal_files file_wal_files(const char *path)
 {
-    return (struct log_files){.log = inode_of(path, "-wal"), .index = inode_of(path, "-shm")};
+    return (struct wal_files){.log = inode_of(path, "-wal"), .index = inode_of(path, "-shm")};
 }
 
-int file_log_enter(sqlite3 *db)
+int file_wal_enter(sqlite3 *db)
 {
     /* SQLite's checkpoint lock is taken after BEGIN, because BEGIN sometimes has to recover the
      * log, and recovery releases that lock. */
@@ -103,13 +103,13 @@ int file_log_enter(sqlite3 *db)
     return rc;
 }
 
-void file_log_leave(sqlite3 *db)
+void file_wal_leave(sqlite3 *db)
 {
     (void)change_lock(db, LOCK_CHECKPOINT, SQLITE_SHM_UNLOCK | SQLITE_SHM_EXCLUSIVE);
     (void)change_lock(db, LOCK_READ_4, SQLITE_SHM_UNLOCK | SQLITE_SHM_SHARED);
 }
 
-void file_log_copy(sqlite3 *db)
+void file_wal_copy(sqlite3 *db)
 {
     /* The checkpoint runs under one of SQLite's read locks, which prevents a reset of the log. But
      * each read lock has a read mark, a position in the log, and a checkpoint stops at the mark of
