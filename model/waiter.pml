@@ -334,7 +334,7 @@ end:
     od
 }
 
-/* engine_release(), at once, or when nothing happens any more. */
+/* engine_unreference(), at once, or when nothing happens any more. */
 active proctype release()
 {
     atomic {

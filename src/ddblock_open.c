@@ -104,7 +104,7 @@ ddblock_status ddblock_store_open_memory(ddblock_store **ret_store, ddblock_erro
 void ddblock_store_close(ddblock_store *store)
 {
     if (store != NULL) {
-        engine_release(engine_of(store));
+        engine_unreference(engine_of(store));
     }
 }
 
@@ -131,6 +131,6 @@ ddblock_status ddblock_client_open(ddblock_store *store, const ddblock_client_op
 void ddblock_client_close(ddblock_client *client)
 {
     if (client != NULL) {
-        client_release(client);
+        client_unreference(client);
     }
 }

@@ -22,7 +22,7 @@ static void expect_refused(struct still *f, ddblock_kind kind, ddblock_status st
     assert_int_equal(lock_wait(lock, 0, &error), status);
     assert_string_equal(error.message, sentence);
     assert_int_equal(release(f, lock), DDBLOCK_OK);
-    client_release(client);
+    client_unreference(client);
 }
 
 TEST_WITH(who_holds_it_and_what_is_wrong, still_set_up, still_tear_down)

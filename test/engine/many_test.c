@@ -196,8 +196,8 @@ static int tear_down(void **state)
                              DDBLOCK_OK);
         }
     }
-    client_release(f->client);
-    engine_release(f->engine);
+    client_unreference(f->client);
+    engine_unreference(f->engine);
     free(f);
     return 0;
 }

@@ -169,7 +169,7 @@ TEST_WITH(acquisitions_that_end_without_the_lock, set_up, still_tear_down)
                                   "requests_failed 1, write_units 1");
     assert_int_equal(release(f, lock), DDBLOCK_OK);
     assert_int_equal(release(f, held), DDBLOCK_OK);
-    client_release(other);
+    client_unreference(other);
 }
 
 TEST_WITH(losses_are_counted_by_their_cause, set_up, still_tear_down)
@@ -328,7 +328,7 @@ TEST_WITH(withheld_heartbeats_are_counted, set_up, still_tear_down)
     carry_out_all(f);
     assert_string_equal(moved(f), "heartbeats_withheld 1");
     assert_int_equal(release(f, lock), DDBLOCK_OK);
-    client_release(client);
+    client_unreference(client);
 }
 
 /* A read, a break and a list, on a store with its own thread. */

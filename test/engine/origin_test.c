@@ -71,7 +71,7 @@ TEST_WITH(a_take_over_that_is_recognised_while_it_settles, still_set_up, still_t
     expect_dead(lock);
     assert_int_equal(ddblock_lock_origin(lock, NULL), DDBLOCK_ORIGIN_TAKEN_OVER);
     assert_int_equal(release(f, lock), DDBLOCK_OK);
-    client_release(client);
+    client_unreference(client);
 }
 
 /* While it settles the next heartbeat is refused: there is no lock, and the acquisition has ended.
@@ -113,7 +113,7 @@ TEST_WITH(a_take_over_that_is_lost_while_it_settles, still_set_up, still_tear_do
         assert_int_equal(f->engine.loop.task_count, 0); /* and nothing is tried again */
         assert_int_equal(release(f, lock), DDBLOCK_OK);
     }
-    client_release(client);
+    client_unreference(client);
 }
 
 /* The reply to the take-over comes when its lease is over, and the lock is taken from ourselves. */

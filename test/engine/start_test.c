@@ -154,9 +154,9 @@ TEST_WITH(an_idle_engine_ends_at_once, set_up, tear_down)
 
         assert_int_equal(engine_open(&mute->store, NULL, NULL, &engine, NULL), DDBLOCK_OK);
         engine_reference(engine);
-        engine_release(engine);
+        engine_unreference(engine);
         assert_int_equal(mute->destroyed, i - 1);
-        engine_release(engine);
+        engine_unreference(engine);
         assert_int_equal(mute->destroyed, i);
     }
     assert_false(mute->forked);
@@ -215,7 +215,7 @@ TEST_WITH(an_engine_whose_store_is_silent_ends_in_time, set_up, tear_down)
     }
     assert_false(asker.over);
     began = clock_now();
-    engine_release(engine);
+    engine_unreference(engine);
     assert_true(asker.over);
     assert_int_equal(asker.ended, DDBLOCK_OK);
     assert_int_equal(atomic_load(&asker.asked), 1);

@@ -56,7 +56,7 @@ static int still_tear_down(void **state)
 {
     struct still *f = *state;
 
-    client_release(f->client);
+    client_unreference(f->client);
     loop_drop_tasks(&f->engine.loop);
     loop_finish(&f->engine.loop);
     sightings_finish(&f->engine.sightings);

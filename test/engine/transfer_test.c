@@ -199,5 +199,5 @@ TEST_WITH(a_lock_that_fails_closed_outlives_a_reboot, set_up, still_tear_down)
     assert_int_equal(call.status, DDBLOCK_OK);
     assert_int_equal(release(f, call.lock), DDBLOCK_OK);
     assert_int_equal(f->fake.record.kind, RECORD_ABSENT);
-    client_release(client);
+    client_unreference(client);
 }

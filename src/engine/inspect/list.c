@@ -129,7 +129,7 @@ void list_close(struct ddblock_list *list)
     page_finish(&list->page);
     lock_id_destroy(list->choice);
     if (list->engine != NULL) {
-        engine_release(list->engine);
+        engine_unreference(list->engine);
     }
     free(list);
 }

@@ -244,7 +244,7 @@ void client_reference(struct ddblock_client *client)
     atomic_fetch_add_explicit(&client->references, 1, memory_order_relaxed);
 }
 
-void client_release(struct ddblock_client *client)
+void client_unreference(struct ddblock_client *client)
 {
     if (atomic_fetch_sub_explicit(&client->references, 1, memory_order_acq_rel) == 1) {
         /* In a forked child, tasks never end and so never drop their weak references
@@ -252,7 +252,7 @@ void client_release(struct ddblock_client *client)
         bool forked = engine_is_forked(client->engine);
 
         engine_close_fd(client->engine, client->event_fd);
-        engine_release(client->engine);
+        engine_unreference(client->engine);
         if (forked) {
             free(client);
         } else {

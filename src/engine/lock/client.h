@@ -31,7 +31,7 @@ ddblock_status client_open(struct engine *engine, const ddblock_client_options *
 void client_reference(struct ddblock_client *client);
 
 /* Drops a reference. Dropping the last one also drops the client's reference to the engine. */
-void client_release(struct ddblock_client *client);
+void client_unreference(struct ddblock_client *client);
 
 /* A weak reference: it keeps this struct allocated, but does not keep the engine running. Tasks
  * hold one, since they may outlive all handles. */

@@ -356,5 +356,5 @@ void group_close(struct ddblock_group *group, struct ddblock_lock *ret_locks[])
     }
     engine_close_fd(client->engine, group->event_fd);
     free(group);
-    client_release(client);
+    client_unreference(client);
 }

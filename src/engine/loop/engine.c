@@ -296,7 +296,7 @@ void engine_reference(struct engine *engine)
     atomic_fetch_add_explicit(&engine->references, 1, memory_order_relaxed);
 }
 
-void engine_release(struct engine *engine)
+void engine_unreference(struct engine *engine)
 {
     bool forked = engine_is_forked(engine);
 

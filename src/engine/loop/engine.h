@@ -69,7 +69,7 @@ void engine_reference(struct engine *engine);
 /* Drops a reference. Dropping the last one waits up to five seconds for pending requests, stops the
  * thread and frees everything, so the engine's own thread must not call this. In a forked child it
  * only frees memory. */
-void engine_release(struct engine *engine);
+void engine_unreference(struct engine *engine);
 
 /* Handles posts, replies and deadlines. Returns the time at which it must be called again. Only the
  * thread that runs the loop calls it. */

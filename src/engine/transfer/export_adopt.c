@@ -45,7 +45,7 @@ static void free_handle(struct ddblock_lock *lock)
     lock_leave_client(lock);
     (void)pthread_mutex_unlock(&lock->engine->mutex);
     lock_free(lock);
-    client_release(client);
+    client_unreference(client);
 }
 
 ddblock_status lock_let_expire(struct ddblock_lock *lock, ddblock_error *error)
