@@ -3,7 +3,7 @@
 #define LOCK_HASH_H
 
 #include "options/location.h"
-#include "values/hash.h"
+#include "base/hash.h"
 
 /* Returns a hash of the location's store and keys. A file is identified by device and inode instead
  * of its path. A table is identified by its name only, since its region and account can be given in

@@ -10,7 +10,7 @@
 #include "base/text.h"
 #include "output/escape.h"
 #include "output/exit.h"
-#include "values/hash.h"
+#include "base/hash.h"
 
 /* An expression that lists every value of every field has 420 bytes. */
 enum { EXPRESSION_SIZE_MAX = 1024 };

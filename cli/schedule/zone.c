@@ -12,7 +12,7 @@
 #include "output/escape.h"
 #include "output/exit.h"
 #include "schedule/zone_format.h"
-#include "values/hash.h"
+#include "base/hash.h"
 
 #define LOCAL_FILE "/etc/localtime"
 

@@ -4,6 +4,8 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "base/hash.h"
+
 enum { BUCKETS_FIRST = 64 };
 
 struct wait_list {
@@ -32,21 +34,14 @@ void wait_lists_finish(struct wait_lists *lists)
     *lists = (struct wait_lists){0};
 }
 
-/* FNV-1a (Fowler, Noll, Vo), from a seed. */
-static uint64_t hash_bytes(uint64_t hash, struct bytes bytes)
-{
-    for (size_t i = 0; i < bytes.size; i++) {
-        hash = (hash ^ bytes.data[i]) * UINT64_C(0x100000001B3);
-    }
-    return hash;
-}
-
 static uint64_t hash_task(const struct wait_lists *lists, const struct task *task)
 {
-    uint64_t hash = hash_bytes(lists->seed, bytes_from(&task->scope, sizeof(task->scope)));
+    struct bytes partition = task->name->partition.value;
+    struct bytes sort = task->name->sort.value;
+    uint64_t hash = hash_mix(lists->seed, &task->scope, sizeof(task->scope));
 
-    hash = hash_bytes(hash, task->name->partition.value);
-    return hash_bytes(hash, task->name->sort.value);
+    hash = hash_mix(hash, partition.data, partition.size);
+    return hash_mix(hash, sort.data, sort.size);
 }
 
 static bool is_same_lock(const struct task *a, const struct task *b)

@@ -1,6 +1,6 @@
 /* hash.h - a 64-bit hash. It is not cryptographic: an attacker can find collisions. */
-#ifndef VALUES_HASH_H
-#define VALUES_HASH_H
+#ifndef BASE_HASH_H
+#define BASE_HASH_H
 
 #include <stddef.h>
 #include <stdint.h>

@@ -1,5 +1,5 @@
 /* hash.c - FNV-1a, of 64 bits (RFC 9923). */
-#include "values/hash.h"
+#include "base/hash.h"
 
 #include <string.h>
 
