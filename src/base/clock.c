@@ -4,20 +4,11 @@
 #include <assert.h>
 #include <time.h>
 
-/* These clocks keep running while the machine is suspended; see clock_gettime(2) for Linux, and
- * LLVM D74341 for macOS. */
-#if defined(CLOCK_BOOTTIME)
-#define CLOCK_OF_LEASES CLOCK_BOOTTIME
-#elif defined(__APPLE__)
-#define CLOCK_OF_LEASES CLOCK_MONOTONIC_RAW
-#else
-#error "no clock that counts suspend is known for this system"
-#endif
-
+/* CLOCK_BOOTTIME keeps running while the machine is suspended; see clock_gettime(2). */
 struct instant clock_now(void)
 {
     struct timespec now;
-    int rc = clock_gettime(CLOCK_OF_LEASES, &now);
+    int rc = clock_gettime(CLOCK_BOOTTIME, &now);
 
     assert(rc == 0);
     (void)rc;
