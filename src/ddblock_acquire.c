@@ -4,6 +4,7 @@
 #include <assert.h>
 
 #include "conventions/exclusions.h"
+#include "conventions/job.h"
 #include "conventions/option_names.h"
 #include "conventions/options.h"
 #include "ddblock_check.h"
@@ -44,13 +45,13 @@ static ddblock_status check_run_numbers(const ddblock_acquire_options *options,
 
 static enum job_cause job_cause_of(const ddblock_acquire_options *options)
 {
+    if (!job_is_requested(options)) {
+        return 0;
+    }
     if (options->again != 0) {
         return JOB_AGAIN;
     }
-    if (options->once_per_ms != 0 || options->once_slot != 0) {
-        return JOB_ONCE;
-    }
-    return options->every_ms != 0 ? JOB_EVERY : 0;
+    return job_runs_once(options) ? JOB_ONCE : JOB_EVERY;
 }
 
 /* Checks that the options fit each other, the client and the store. */
@@ -68,7 +69,7 @@ static ddblock_status check_fit(const ddblock_acquire_options *options,
     if (broken != NULL) {
         return status_set(error, DDBLOCK_INVALID, "%s", broken->library);
     }
-    if ((options->once_per_ms != 0 || options->once_slot != 0) && backend->no_runs != NULL) {
+    if (job_runs_once(options) && backend->no_runs != NULL) {
         return status_set(error, DDBLOCK_INVALID, "once_per_ms and once_slot cannot be used: %s",
                           backend->no_runs);
     }

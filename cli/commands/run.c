@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "commands/commands.h"
+#include "conventions/job.h"
 #include "lock/again.h"
 #include "lock/group.h"
 #include "lock/nesting.h"
@@ -284,10 +285,7 @@ static bool find_locks(struct run *run, int *ret_status)
  * --service, which it may need for the worker processes that it starts. */
 static bool is_service(const struct run_options *run_options)
 {
-    const ddblock_acquire_options *acquire = &run_options->lock_options.acquire;
-
-    return run_options->service && acquire->once_per_ms == 0 && acquire->once_slot == 0 &&
-           acquire->every_ms == 0 && !acquire->again;
+    return run_options->service && !job_is_requested(&run_options->lock_options.acquire);
 }
 
 static int run_all(struct run *run)

@@ -80,7 +80,7 @@ char *queue_text(char target[QUEUE_TEXT_SIZE], int count)
 
 const char *guard_text(const ddblock_info *holder, int64_t unseen_ms)
 {
-    enum liveness liveness = liveness_exceeded(
+    enum liveness liveness = liveness_reached(
         holder->acquired_time_unix_ms, holder->lease_duration_ms, clock_wall_ms() - unseen_ms);
 
     return holder->guarded != 0 && liveness != LIVENESS_ALIVE

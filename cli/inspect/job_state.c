@@ -110,7 +110,7 @@ bool holder_looks_dead(const ddblock_info *info, const ddblock_job *job, int64_t
         written_ms <= run->started_unix_ms + (run->took_ms > 0 ? run->took_ms : 0)) {
         return true;
     }
-    return liveness_exceeded(written_ms, info->lease_duration_ms, now_unix_ms) == LIVENESS_DEAD;
+    return liveness_reached(written_ms, info->lease_duration_ms, now_unix_ms) == LIVENESS_DEAD;
 }
 
 const char *job_period_text(char target[RUN_TEXT_SIZE], int64_t ms)

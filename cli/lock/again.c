@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "conventions/job.h"
 #include "ddblock_private.h"
 #include "output/exit.h"
 
@@ -65,8 +66,7 @@ bool again_check(struct lock_session *session, int *ret_status)
         *ret_status = fail_for(session->location->shown, &error);
         return false;
     }
-    if (stored.id != 0 && acquire->once_per_ms == 0 && acquire->once_slot == 0 &&
-        acquire->every_ms == 0) {
+    if (stored.id != 0 && !job_runs_once(acquire) && acquire->every_ms == 0) {
         follow_stored(session, &stored);
     }
     return true;

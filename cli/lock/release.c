@@ -2,6 +2,7 @@
 #include "lock/release.h"
 
 #include "base/clock.h"
+#include "conventions/job.h"
 #include "lock/outcome.h"
 #include "lock/sightings.h"
 #include "output/exit.h"
@@ -40,7 +41,7 @@ void acquisition_release_start(struct acquisition *acquisition, bool succeeded)
 {
     const struct lock_options *options = acquisition->session->lock_options;
     bool closed = options->client.kind == DDBLOCK_FAIL_CLOSED;
-    bool marks = succeeded && (options->acquire.once_per_ms > 0 || options->acquire.once_slot > 0);
+    bool marks = succeeded && job_runs_once(&options->acquire);
 
     acquisition->releasing = true;
     acquisition->was_held = ddblock_lock_remaining_ms(acquisition->lock) > 0;

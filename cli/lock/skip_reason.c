@@ -2,6 +2,7 @@
 #include "lock/skip_reason.h"
 
 #include "base/clock.h"
+#include "conventions/job.h"
 #include "inspect/job_state.h"
 #include "values/least.h"
 
@@ -98,7 +99,7 @@ static bool follows_earlier_failure(int64_t due_unix_ms, int64_t period_ms,
 
         if (!run->again && run->result != DDBLOCK_RESULT_SUCCEEDED && gap_ms > 0 &&
             gap_ms < period_ms - period_ms / SCHEDULE_TOLERANCE &&
-            due_unix_ms - run->due_unix_ms >= period_ms - period_ms / 4) {
+            due_unix_ms - run->due_unix_ms >= job_min_gap_ms(period_ms)) {
             return true;
         }
     }
@@ -130,7 +131,7 @@ static bool is_displaced(const struct lock_session *session, const ddblock_info 
     int64_t since_ms = session->begun_unix_ms - last->done_unix_ms;
 
     if (period_ms == 0 || job->period_ms == 0 || since_ms <= period_ms / SCHEDULE_TOLERANCE ||
-        since_ms >= period_ms - period_ms / 4) {
+        since_ms >= job_min_gap_ms(period_ms)) {
         return false;
     }
     return follows_earlier_failure(session->begun_unix_ms, period_ms, last, job) ||
@@ -214,7 +215,7 @@ enum skip_reason skip_reason_before(const struct skip_facts *facts)
         return SKIP_NONE; /* a wrong clock must not block the job */
     }
     if (job_schedule_differs(found, &run->schedule) &&
-        run->due_unix_ms < mark_unix_ms + period_ms / 4 * 3) {
+        run->due_unix_ms < mark_unix_ms + job_min_gap_ms(period_ms)) {
         return SKIP_MAY_REPEAT;
     }
     if (schedule_is_own_mark(run, mark_unix_ms) ||

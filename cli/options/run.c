@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "conventions/bounds.h"
 #include "conventions/exclusions.h"
+#include "conventions/job.h"
 #include "conventions/options.h"
 #include "output/escape.h"
 #include "output/exit.h"
@@ -273,8 +274,8 @@ static void imply_quiet(struct lock_options *lock_options)
 {
     const ddblock_acquire_options *acquire = &lock_options->acquire;
 
-    if ((acquire->once_per_ms != 0 || acquire->once_slot != 0) && acquire->again == 0 &&
-        !lock_options->verbose && !lock_options->json && isatty(STDERR_FILENO) != 1) {
+    if (job_runs_once(acquire) && acquire->again == 0 && !lock_options->verbose &&
+        !lock_options->json && isatty(STDERR_FILENO) != 1) {
         lock_options->quiet_implied = !lock_options->quiet;
         lock_options->quiet = true;
     }

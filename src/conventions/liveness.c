@@ -8,8 +8,3 @@ enum liveness liveness_reached(int64_t written_unix_ms, int64_t lease_ms, int64_
     }
     return now_unix_ms - written_unix_ms - lease_ms < lease_ms ? LIVENESS_SUSPECT : LIVENESS_DEAD;
 }
-
-enum liveness liveness_exceeded(int64_t written_unix_ms, int64_t lease_ms, int64_t now_unix_ms)
-{
-    return liveness_reached(written_unix_ms, lease_ms, now_unix_ms - 1);
-}

@@ -24,8 +24,4 @@ enum liveness {
  * item has no time. Pauses, and what a lock file knows of its holders, are left to the caller. */
 enum liveness liveness_reached(int64_t written_unix_ms, int64_t lease_ms, int64_t now_unix_ms);
 
-/* Like liveness_reached, but the silence must be longer than the threshold. The tool's reports and
- * the results of jobs use this. */
-enum liveness liveness_exceeded(int64_t written_unix_ms, int64_t lease_ms, int64_t now_unix_ms);
-
 #endif

@@ -1,6 +1,8 @@
 /* once.c - whether a run is still needed. */
 #include "core/once.h"
 
+#include "conventions/job.h"
+
 int64_t once_mark(int64_t number)
 {
     return number > 0 && number <= RUN_NUMBER_MAX ? number : 0;
@@ -11,11 +13,10 @@ bool once_is_wanted(const struct once_run *run)
     return run->period_ms > 0 || run->number > 0;
 }
 
-/* Starts that are less than three quarters of a period apart belong to the same period. That leaves
- * a quarter for late schedulers, slow hosts and daylight saving time. */
+/* The longest time between two starts that belong to the same period. */
 static int64_t span_ms(const struct once_run *run)
 {
-    return run->period_ms - run->period_ms / 4 - 1;
+    return job_min_gap_ms(run->period_ms) - 1;
 }
 
 /* A mark slightly after this run's due time is valid: this run may have been delayed until a later

@@ -11,8 +11,8 @@ _Static_assert(JOB_LOG_MAX <= DDBLOCK_JOB_RUNS && JOB_HOST_SIZE_MAX < sizeof((dd
 static bool looks_dead(const struct record *record, int64_t now_unix_ms)
 {
     return record->abandoned ||
-           (!record->guarded && liveness_exceeded(record->acquired_time_unix_ms, record->lease_ms,
-                                                  now_unix_ms) == LIVENESS_DEAD);
+           (!record->guarded && liveness_reached(record->acquired_time_unix_ms, record->lease_ms,
+                                                 now_unix_ms) == LIVENESS_DEAD);
 }
 
 static bool has_holder(const struct record *record, int64_t now_unix_ms)
