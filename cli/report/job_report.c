@@ -17,8 +17,8 @@ static const char *status_hint(int status)
     switch (status) {
     case EXIT_NOT_FOUND:
         return "; cron and systemd have a shorter PATH than your shell";
-    case EXIT_SIGNAL + SIGKILL:
-        return ", often because memory ran out; see the host's kernel log";
+    case EXIT_SIGNAL + SIGKILL: /* the record of a run does not say who sent it */
+        return ", which can come from ddblock, another process or the out-of-memory killer";
     default:
         return "";
     }

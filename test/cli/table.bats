@@ -57,7 +57,7 @@ field() {
     run -78 table create "$TABLE"
     [[ $output == *"exists already"* ]]
     run -78 table create --if-not-exists --partition-key other "$TABLE"
-    [[ $output == *'has the keys "id" (S) alone, but the options name "other" (S) alone'* ]]
+    [[ $output == *'has the partition key "id" (S), but --partition-key is "other" (S): specify'* ]]
 }
 
 @test "check: reports every difference" {

@@ -368,52 +368,50 @@ ddblock_status dynamodb_explain_fault(const struct dynamodb_reply *reply,
 
 /* ------------------------------------------------------------------ a table's description */
 
-/* Enough for two key names of 64 bytes, each with its type. */
-enum { KEYS_SIZE = 160 };
+/* Enough for a key's name of 64 bytes with its type, and the words before it. */
+enum { KEY_TEXT_SIZE = 96 };
 
-/* Describes a table's keys for a message: "id" (S) and "range" (N), or "id" alone. */
-static void name_keys(const char *partition, char partition_type, const char *sort, char sort_type,
-                      char target[KEYS_SIZE])
+/* Returns `before` followed by a key, such as "id" (S), or `missing` if the key has no name. A type
+ * of 0 is left out. */
+static const char *key_text(char target[KEY_TEXT_SIZE], const char *before, const char *name,
+                            char type, const char *missing)
 {
-    char escaped[2][64];
-    char types[2][8] = {"", ""};
+    char escaped[64];
+    size_t used = text_append(target, KEY_TEXT_SIZE, 0, "%s\"%s\"", before,
+                              text_escape(escaped, sizeof(escaped), bytes_from_string(name)));
 
-    (void)text_escape(escaped[0], sizeof(escaped[0]), bytes_from_string(partition));
-    (void)text_escape(escaped[1], sizeof(escaped[1]), bytes_from_string(sort));
-    if (partition_type != 0) {
-        (void)snprintf(types[0], sizeof(types[0]), " (%c)", partition_type);
+    if (type != 0) {
+        (void)text_append(target, KEY_TEXT_SIZE, used, " (%c)", type);
     }
-    if (sort_type != 0) {
-        (void)snprintf(types[1], sizeof(types[1]), " (%c)", sort_type);
-    }
-    if (sort[0] != '\0') {
-        (void)snprintf(target, KEYS_SIZE, "\"%s\"%s and \"%s\"%s", escaped[0], types[0], escaped[1],
-                       types[1]);
-    } else {
-        (void)snprintf(target, KEYS_SIZE, "\"%s\"%s alone", escaped[0], types[0]);
-    }
+    return name[0] != '\0' ? target : missing;
 }
 
 ddblock_status dynamodb_explain_keys(const struct dynamodb_table *table,
                                      const struct table_description *description,
                                      char partition_type, char sort_type, ddblock_error *error)
 {
-    char there[KEYS_SIZE];
-    char here[KEYS_SIZE];
+    char keys[4][KEY_TEXT_SIZE];
+    char sort_option[2 * KEY_TEXT_SIZE] = "";
     const char *value = wording_entry(WORDING_KEY_SYNTAX);
+    bool names_sort_key = description->sort.name[0] != '\0' || dynamodb_table_has_sort_key(table);
     bool same_names = strcmp(description->partition.name, table->partition_key) == 0 &&
                       strcmp(description->sort.name, table->sort_key) == 0;
 
-    name_keys(description->partition.name, description->partition.type, description->sort.name,
-              description->sort.type, there);
-    name_keys(table->partition_key, partition_type, table->sort_key, sort_type, here);
+    if (names_sort_key) {
+        (void)snprintf(sort_option, sizeof(sort_option), " and %s is %s", option_name("sort_key"),
+                       key_text(keys[0], "", table->sort_key, sort_type, "not set"));
+    }
     return status_set(
         error, DDBLOCK_WRONG_SCHEMA,
-        "table \"%s\" has the keys %s, but the options name %s: %s "
-        "(%s%s, %s%s), or use another table",
-        table->name, there, here,
+        "table \"%s\" has %s%s, but %s is %s%s: %s (%s%s, %s%s), or use another table", table->name,
+        key_text(keys[1], "the partition key ", description->partition.name,
+                 description->partition.type, "no partition key"),
+        key_text(keys[2], " and the sort key ", description->sort.name, description->sort.type,
+                 names_sort_key ? " and no sort key" : ""),
+        option_name("partition_key"),
+        key_text(keys[3], "", table->partition_key, partition_type, "not set"), sort_option,
         same_names ? "give the lock a name of the table's type, where S is a string and N a number"
-                   : "name those of the table",
+                   : "specify the table's keys",
         option_name("partition_key"), value, option_name("sort_key"), value);
 }
 

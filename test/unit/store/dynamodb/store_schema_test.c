@@ -26,8 +26,9 @@ TEST(keys_of_the_table_are_told_where_they_are_others)
     assert_int_equal(reply->tag, 3);
     assert_int_equal(reply->outcome.kind, OUTCOME_FAILED);
     assert_int_equal(reply->outcome.status, DDBLOCK_WRONG_SCHEMA);
-    assert_non_null(strstr(reply->message, "has the keys \"pk\\x1B\" (N) and \"r\" (B), but the "
-                                           "options name \"id\" (S) and \"sort\" (N)"));
+    assert_non_null(strstr(reply->message,
+                           "has the partition key \"pk\\x1B\" (N) and the sort key \"r\" (B), "
+                           "but partition_key is \"id\" (S) and sort_key is \"sort\" (N)"));
     dynamodb_case_close(&c);
 }
 
@@ -49,7 +50,7 @@ TEST(a_number_as_the_name_of_a_lock_in_a_table_of_strings)
         "\"KeySchema\":[{\"AttributeName\":\"id\",\"KeyType\":\"HASH\"}]}}");
     reply = backend_take_reply(c.store);
     assert_non_null(reply);
-    assert_non_null(strstr(reply->message, "(N) alone: give the lock a name of the table's type"));
+    assert_non_null(strstr(reply->message, "(N): give the lock a name of the table's type"));
     dynamodb_case_close(&c);
 }
 

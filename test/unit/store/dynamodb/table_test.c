@@ -170,7 +170,7 @@ TEST(a_usable_table_is_not_waited_for)
 
 TEST(nor_is_one_that_will_never_be_usable)
 {
-    expect(ANY, SCRIPT(OTHER_KEYS), DDBLOCK_WRONG_SCHEMA, "has the keys \"p\" (N)");
+    expect(ANY, SCRIPT(OTHER_KEYS), DDBLOCK_WRONG_SCHEMA, "has the partition key \"p\" (N)");
     expect(ANY, SCRIPT(IS("DELETING")), DDBLOCK_NO_TABLE, "is being deleted");
     expect(ANY, SCRIPT(IS("INACCESSIBLE_ENCRYPTION_CREDENTIALS")), DDBLOCK_DENIED, "KMS key");
 }
@@ -190,7 +190,7 @@ TEST(recovery_is_turned_on_unless_it_is_known_to_be_on)
 TEST(another_machine_may_create_it_first)
 {
     expect(ANY, SCRIPT(MISSING, IN_USE, IS("ACTIVE")), DDBLOCK_OK, "");
-    expect(ANY, SCRIPT(MISSING, IN_USE, OTHER_KEYS), DDBLOCK_WRONG_SCHEMA, "has the keys");
+    expect(ANY, SCRIPT(MISSING, IN_USE, OTHER_KEYS), DDBLOCK_WRONG_SCHEMA, "has the partition key");
     expect(NEW, SCRIPT(MISSING, IN_USE), DDBLOCK_INVALID, "exists already");
     expect(NEW, SCRIPT(IS("ACTIVE")), DDBLOCK_INVALID, "exists already");
 }
