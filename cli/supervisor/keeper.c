@@ -9,6 +9,7 @@
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
+#include <string.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -89,7 +90,13 @@ static _Noreturn void become_command(const struct keeper *keeper, pid_t parent)
     shared->command = self;
     (void)kill(keeper->ddblock, SIGCHLD);
     events_restore_signals(keeper->events);
-    (void)execvpe(options->command[0], options->command, options->environment);
+    /* Fedora has a program named cd. In "-- cd /app && job", its success would count as the job's,
+     * and the caller's shell would then run the job without the lock. */
+    if (strcmp(options->command[0], "cd") == 0) {
+        errno = ENOENT;
+    } else {
+        (void)execvpe(options->command[0], options->command, options->environment);
+    }
     shared->exec_errno = errno;
     _exit(errno == ENOENT ? EXIT_NOT_FOUND : EXIT_CANNOT_EXECUTE);
 }
