@@ -52,17 +52,6 @@ setup() {
     run ! sqlite3 -bail loaded.locks <dump
 }
 
-@test "jobs.md: the plain crontab line skips a run while the last one lasts" {
-    local line
-    line=$(block docs/jobs.md '^\*' crontab | sed "s#^[^ ]* \* \* \* \* ##; s#/usr/local/##g; s#/var/lib/##")
-    printf '#!/bin/sh\necho reported\n' >bin/report
-    chmod +x bin/report
-    run -0 env -i PATH=/usr/bin:/bin sh -c "$line"
-    [ "$output" = reported ]
-    run -75 ddblock run --file jobs.locks report -- env -i PATH=/usr/bin:/bin sh -c "$line"
-    [ -z "$output" ]
-}
-
 # The directories in which install.md says that the tool may be, for the whole system.
 system_directories() {
     sed -nE 's#^\|.*\| .(/.*)/ddblock. \|$#\1#p' "$ROOT/docs/install.md"

@@ -17,10 +17,10 @@ setup() {
 }
 
 # as_cron PATTERN: runs the crontab's line that is like that, with its variables, and with the emulator's.
-# bin stands for /usr/local/bin, and usr/bin for /usr/bin.
+# bin stands for /usr/local/bin and /app, and usr/bin for /usr/bin.
 as_cron() {
     local crontab variables
-    crontab=$(block "$PAGE" ddblock crontab | sed "s#/usr/local/#$PWD/#g; s#:/usr/bin#:$PWD/usr/bin&#")
+    crontab=$(block "$PAGE" ddblock crontab | sed "s#/app #bin #; s#/usr/local/#$PWD/#g; s#:/usr/bin#:$PWD/usr/bin&#")
     mapfile -t variables < <(grep '^[A-Z_]*=' <<<"$crontab")
     env -i HOME="$PWD" AWS_EC2_METADATA_DISABLED=true AWS_ENDPOINT_URL_DYNAMODB="$AWS_ENDPOINT_URL_DYNAMODB" \
         AWS_ACCESS_KEY_ID="$AWS_ACCESS_KEY_ID" AWS_SECRET_ACCESS_KEY=made-up "${variables[@]}" \
