@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# chart.bats - the bars and names that bench/chart.awk draws.
+# chart.bats - the bars and names that bench/chart.awk draws, and the README's figures.
 
 # chart FIGURE…: for ddblock and three other clients.
 chart() {
@@ -24,4 +24,17 @@ chart() {
     done
     grep -q 'from source' "$docs/figures.svg"
     grep -q 'not DynamoDB' "$docs/figures.svg"
+}
+
+# measured SECTION ROW: the figures of ddblock and of the three other clients in that row of performance.md.
+measured() {
+    sed -n "/bench $1 begin/,/bench $1 end/p" "$BATS_TEST_DIRNAME/../../docs/performance.md" |
+        awk -F '|' -v OFS='|' -v row=" $2 " '
+            { for (i = 1; i <= NF; i++) if ($i == " ddblock ") ours = i }
+            $2 == row { print $ours, $(NF - 3), $(NF - 2), $(NF - 1), "" }'
+}
+
+@test "the README's table has the figures of performance.md" {
+    diff <(grep -A 4 '^| | ddblock |' "$BATS_TEST_DIRNAME/../../README.md" | tail -n 3 | cut -d '|' -f 3-) \
+        <(measured cycle requests; measured cycle CPU; measured handoff 'after a wait of 1 to 3 s: median')
 }

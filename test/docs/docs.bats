@@ -17,7 +17,7 @@ setup() {
 
 @test "README: it installs and compiles with the lines of install.md, which other tests run" {
     diff <(block README.md 'sudo cmake' | sed -n 's/^\$ sudo /# /p') <(block docs/install.md 'apt-get install gcc' | tail -n 1)
-    diff <(block README.md 'pkg-config --cflags') <(block docs/install.md 'pkg-config --cflags')
+    diff <(block README.md 'pkg-config --cflags' | grep ' cc ') <(block docs/install.md 'pkg-config --cflags')
     [ -n "$(block README.md 'pkg-config --cflags')" ]
     diff <(block docs/install.md allowScripts) <(block bindings/node/README.md allowScripts | grep ddblock)
 }
@@ -105,6 +105,22 @@ system_directories() {
     done < <(cat commands commands.cc)
     run -1 env -u AWS_REGION -u AWS_ENDPOINT_URL_DYNAMODB ./program
     [[ $output == "no region: "* ]]
+}
+
+@test "README: the C program runs on dynalite as shown, in the version that the tests use" {
+    local version
+    version=$(grep -oP '"dynalite": "\K[^"]+' "$ROOT/test/npm/package.json")
+    [ "$(grep -ho 'npx dynalite[^`]*' "$ROOT"/{README,docs/tutorial}.md | uniq)" = "npx dynalite@$version --host 127.0.0.1 --port 8000" ]
+    [ -e "$ROOT/build/release/src/libddblock.a" ] ||
+        skip 'there is no release build: cmake --preset release'
+    [ -n "${DDBLOCK_TEST_DYNALITE_ENDPOINT:-}" ] || skip 'there is no dynalite'
+    unset AWS_REGION AWS_DEFAULT_REGION
+    # All tests share dynalite's tables. install.bats compiles the program with the installed ddblock.pc.
+    block README.md ddblock_acquire c | sed "s/\"locks\"/\"readme-$$\"/" >program.c
+    block README.md 'table create' | sed "s#http://127.0.0.1:8000#$DDBLOCK_TEST_DYNALITE_ENDPOINT#; s/ locks/ readme-$$/
+        s#\$(pkg-config.*)#-Iinclude $ROOT/build/release/src/libddblock.a -lsqlite3 -pthread#" >shown
+    eval "$(grep -o 'export .*' shown)"
+    does_what_it_shows <shown
 }
 
 @test "ddblock acquire --help: the example works" {

@@ -45,7 +45,7 @@ steps() {
         shown { print terminals, $0 }
         !inside && /both terminals/ { terminals = "1,2" }
         !inside && match($0, /[Tt]erminal [12]/) { terminals = substr($0, RSTART + 9, 1) }' |
-        sed "s#/tmp/tutorial#$HOME/tutorial#g; s#http://localhost:8000#${DDBLOCK_TEST_DYNALITE_ENDPOINT:-}#
+        sed "s#/tmp/tutorial#$HOME/tutorial#g; s#http://127.0.0.1:8000#${DDBLOCK_TEST_DYNALITE_ENDPOINT:-}#
              s#\(TABLE=\|table create \|table \)locks#\1tutorial-$$#
              s#the command is killed, .*#${fate:-&}#"
 }
