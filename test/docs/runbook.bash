@@ -27,6 +27,12 @@ trap 'ddblock release --hold-file "$1.hold"' EXIT
 token=$(ddblock acquire --hold-file "$1.hold" ${WHILE_PID:+--while-pid $$} "${@:2}" backup)
 DDBLOCK_FENCING_TOKEN=$token $WRAPPER "$PWD/bin/work" "$1"
 SH
+    cat >bin/with-itself <<SH
+#!/bin/sh
+export DDBLOCK_VERBOSE=yes
+$(block docs/scripts.md LOCKED sh)
+\$WRAPPER "\$PWD/bin/work" "\$1"
+SH
     chmod +x bin/*
 }
 
@@ -39,7 +45,7 @@ end_jobs() {
         [ ! -e "$name.hold" ] || ddblock release --hold-file "$name.hold" || true
     done
     if [ -e overlap ] || ! sort --check --numeric-sort --unique tokens; then
-        echo "BROKEN PROMISE: two jobs overlapped, or a token did not rise: $(xargs <tokens)"
+        echo "BROKEN PROMISE: two jobs overlapped, or a token did not increase: $(xargs <tokens)"
         return 1
     fi
 }
@@ -50,7 +56,7 @@ new_table() {
     both follow 'ddblock table create'
 }
 
-# start run|acquire NAME OPTION…: starts a job in a process group of its own, under the command in LAUNCHER.
+# start run|acquire|itself NAME OPTION…: starts a job in a process group of its own, under the command in LAUNCHER.
 start() {
     rm -f "$2".{runs,end,log}
     setsid "${LAUNCHER:-env}" "with-$1" "${@:2}" --verbose 2>"$2.log" 3>&- &
@@ -65,7 +71,7 @@ finish() {
     rm "$1.group"
 }
 
-# hang run|acquire OPTION…: a job hangs, and the operators note what show prints.
+# hang run|acquire|itself OPTION…: a job hangs, and the operators note what show prints.
 hang() {
     start "$1" first "${@:2}"
     in_time test -e first.runs
@@ -74,7 +80,7 @@ hang() {
     run ! is_done
 }
 
-# contend run|acquire OPTION…: the same, and the next job waits.
+# contend run|acquire|itself OPTION…: the same, and the next job waits.
 contend() {
     hang "$@"
     start "$1" next "${@:2}"
@@ -140,10 +146,27 @@ steps_are_dead() {
     [ "$(follow 'ps -o' | awk 'NR > 1 && $2 !~ /^Z/ { print $1 }')" = "$group" ]
 }
 
+# The copies of the script that ps shows, except those that the page says are only waiting.
+holding_copies() {
+    local sign
+    sign=$(grep -oP 'A copy that has `\K[^`]*(?=` for this lock below it)' "$ROOT/docs/operations.md") || return
+    COLUMNS=1000 follow 'ps -ef' | awk -v script="$PWD/bin/with-acquire" -v sign="$sign .* backup$" '
+        $3 in copy { copy[$2] = copy[$3]; if ($0 ~ sign) delete holders[copy[$2]]; next }
+        $0 ~ "/bin/bash -e " script { copy[$2] = $2; holders[$2] }
+        END { for (pid in holders) print pid }'
+}
+
 # "A script that uses acquire", up to the break.
 end_script() {
-    local -x steps
     [[ -z $process || $(follow 'ps -f') != *'ddblock run'* ]]
+    [[ -z ${WHILE_PID:-} || $(follow 'ps -f') == *"--while-pid $group "* ]]
+    [ "$(holding_copies)" = "$group" ]
+    end_copy
+}
+
+# Freezes and kills the copy whose process is $group.
+end_copy() {
+    local -x steps
     steps=$(bash -c "$(command_of freeze); $(command_of steps=); echo \$steps")
     run ! steps_are_dead
     both follow 'kill -KILL .steps' || true # each operator may find that the other has killed some

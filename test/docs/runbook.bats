@@ -63,6 +63,28 @@ teardown() {
     break_first owner
 }
 
+@test "a script with a waiting copy, which alone has ddblock below it" {
+    contend acquire
+    end_script
+    break_first token
+}
+
+@test "a reader who cannot tell the copies of a script apart ends them all" {
+    contend acquire --fail-closed
+    group=$(<next.group) end_copy
+    end_copy
+    follow 'ddblock break --yes --if-owner'
+    await_done
+    short_job --fail-closed --no-wait
+}
+
+@test "a script that runs itself under ddblock run, with a waiting copy" {
+    WRAPPER='timeout 1h'
+    contend itself
+    end_run
+    finish next
+}
+
 @test "without a waiter, the reader is done when the lock is free" {
     hang run
     end_run
