@@ -1,4 +1,4 @@
-/* permissions_test.js - compares the permissions and attributes that docs/table.md lists with the
+/* permissions_test.js - compares the permissions and attributes that the manual lists with the
  * policy templates, and with the requests that ddblock sends to the main emulator. */
 "use strict";
 
@@ -11,7 +11,9 @@ const { test } = require("node:test");
 const { setTimeout } = require("timers/promises");
 
 const { DDBLOCK, errorReply, start, tap, tapTable } = require("../support/tap");
-const { CLOSED, JOBS, KEYS, LISTS, OPEN, ROOT, WHERE, allowedFor, attributesOf, namedIn, read, rows, words } = require("./policy");
+const {
+    ATTRIBUTES_BY_USE, CLOSED, CONDITIONS, JOBS, KEYS, LISTS, OPEN, ROOT, WHERE, allowedFor, attributesOf, namedIn, read, rows, words
+} = require("./policy");
 
 const ENDPOINT = process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT;
 const TABLE = `permissions-${process.pid}-${Date.now()}`;
@@ -64,7 +66,7 @@ const USES = [
 const without = (these, those) => [...new Set(these)].filter(one => ![...those].includes(one)).sort();
 
 const STATEMENTS = Object.fromEntries(rows("statement").map(([id, , actions]) => [words(id)[0], words(actions)]));
-const ATTRIBUTES = rows("named by").flatMap(([, names]) => words(names));
+const ATTRIBUTES = ATTRIBUTES_BY_USE.flatMap(([, names]) => words(names));
 
 /* The values of the condition keys that IAM sees in a request. */
 function conditionsOf({ action, parameters })
@@ -100,7 +102,7 @@ function expectListed(attributes, source)
     const missing = without(attributes, [...KEYS, ...ATTRIBUTES]);
 
     assert.ok(missing.length === 0, `${source} names the attributes ${missing.join(", ")}. A policy with ` +
-        `dynamodb:Attributes would deny that: add them to the table of attributes in ${WHERE}`);
+        `dynamodb:Attributes would deny that: add them to the list of attributes in ${WHERE}`);
 }
 
 /* Starts a proxy that appends { action, parameters } to sent for each permission that IAM checks. */
@@ -156,7 +158,7 @@ test("the page lists exactly the actions and attributes that are sent", { skip: 
         }
     }
     assert.deepEqual(without(sent.flatMap(conditionsOf), []),
-        rows("condition").flatMap(([key, values]) => words(values).map(value => `${words(key)[0]} ${value}`)).sort());
+        CONDITIONS.flatMap(([key, values]) => words(values).map(value => `${words(key)[0]} ${value}`)).sort());
     await sendFence(proxy);
     const attributes = sent.flatMap(one => attributesOf(one.parameters));
     const listed = Object.values(STATEMENTS).flat();

@@ -1,11 +1,11 @@
-/* policy.js - what docs/table.md allows a command, and which attributes IAM sees in a request. */
+/* policy.js - what the manual allows a command, and which attributes IAM sees in a request. */
 "use strict";
 
 const fs = require("fs");
 const path = require("path");
 
 const ROOT = path.join(__dirname, "../..");
-const WHERE = "docs/table.md";
+const WHERE = "docs/table.md or ddblock-table(1)";
 const KEYS = ["id", "part"];
 const [OPEN, CLOSED, LISTS, JOBS] = ["fail-open locks", "fail-closed locks", "lists", "the outcomes of jobs"];
 
@@ -15,10 +15,22 @@ const words = cell => cell.replaceAll("`", "").split(", ");
 /* The rows of the page's table that has this first heading, as arrays of cells. */
 function rows(heading)
 {
-    const table = read(WHERE).split("\n\n").find(block => block.startsWith(`| ${heading} |`));
+    const table = read("docs/table.md").split("\n\n").find(block => block.startsWith(`| ${heading} |`));
 
     return table.trim().split("\n").slice(2).map(row => row.slice(2, -2).split(" | "));
 }
+
+/* The first list below this heading of ddblock-table(1), as pairs of a term and its first sentence. */
+function entries(heading)
+{
+    const section = read("docs/reference/ddblock-table.1.md").split(`# ${heading}\n`)[1];
+    const list = section.split("\n\n").find(block => block.startsWith("- ")).replaceAll("\n  ", " ");
+
+    return [...list.matchAll(/^- \*\*(.*)\*\*: ([^.]*)/gm)].map(match => match.slice(1));
+}
+
+const ATTRIBUTES_BY_USE = entries("Policies that restrict attributes");
+const CONDITIONS = entries("Requests for a whole item");
 
 /* The actions and attributes that a reader of the page would allow for this command line. */
 function allowedFor(line, phrases)
@@ -27,7 +39,7 @@ function allowedFor(line, phrases)
     const hasAny = (cell, these) => these.some(one => cell.includes(one));
     const actions = rows("statement").filter(([, use]) =>
         hasAny(use, phrases) && (use.includes(command) || hasAny(command, ["table", "doctor"])));
-    const attributes = rows("named by").filter(([use]) => hasAny(use, ["every lock", command, ...options, ...phrases]));
+    const attributes = ATTRIBUTES_BY_USE.filter(([use]) => hasAny(use, ["every lock", command, ...options, ...phrases]));
 
     return [...KEYS, ...[...actions, ...attributes].flatMap(row => words(row.at(-1)))];
 }
@@ -47,4 +59,6 @@ function attributesOf(parameters)
     ];
 }
 
-module.exports = { CLOSED, JOBS, KEYS, LISTS, OPEN, ROOT, WHERE, allowedFor, attributesOf, namedIn, read, rows, words };
+module.exports = {
+    ATTRIBUTES_BY_USE, CLOSED, CONDITIONS, JOBS, KEYS, LISTS, OPEN, ROOT, WHERE, allowedFor, attributesOf, namedIn, read, rows, words
+};

@@ -87,7 +87,7 @@ screen_is_as_shown() {
 
 @test "the events of the log are those that the tool has" {
     diff <(sed -nE 's/^    X\([A-Z_]+, "([a-z-]+)".*/\1/p' "$ROOT/cli/output/message.h" | sort -u) \
-        <(sed -n '/^## The log/,/^## Metrics/s/^| \(`[^|]*`\) | .*|.*/\1/p' "$ROOT/docs/monitoring.md" | grep -oE '[a-z-]+' | sort -u)
+        <(sed -n '/^.Sh LOG EVENTS/,/^.El/p' "$ROOT/man/ddblock-monitoring.7" | grep '^.It' | grep -oP 'Li \K[a-z-]+' | sort -u)
 }
 
 @test "the reference has the metrics that the tool writes, and the values of their labels" {
@@ -95,12 +95,12 @@ screen_is_as_shown() {
     ddblock run --file locks --metrics-file job.prom --every 1h job -- true
     run -1 ddblock run --file locks --metrics-file job.prom --every 1h job -- false
     ddblock jobs --file locks --prometheus | cat job.prom - >metrics
-    sed -n '/^## Metrics/,$p' "$ROOT/docs/monitoring.md" >reference
+    sed -n '/^.Sh METRICS/,/^.Sh SEE ALSO/p' "$ROOT/man/ddblock-monitoring.7" >reference
     sed -n 's/^    {"\(ddblock_[a-z_]*\)", offsetof.*/# TYPE \1/p' "$ROOT/src/engine/report/prometheus.c" >>metrics # histograms
     diff <(awk '$2 == "TYPE" { print $3 }' metrics | sort) <(grep -oE 'ddblock_[a-z_]+' reference | sort)
     # shellcheck disable=SC2013 # they are words
     for value in $(grep -oE '(origin|reason|outcome|cause|kind)="[a-z_]+' job.prom | cut -d '"' -f 2); do
-        grep -qE "[:,] ${value}[, ]" reference || { echo "$value"; return 1; }
+        grep -qE "(^|, )${value}[,.]" reference || { echo "$value"; return 1; }
     done
 }
 

@@ -128,6 +128,7 @@ TEST(what_is_named_is_exported)
         "templates/alarms.yml",      "templates/grafana-dashboard.json",
         "test/docs/alarms_test.yml", "docs/operations.md",
         "man/ddblock-run.1",         "docs/monitoring.md",
+        "man/ddblock-monitoring.7",
     };
     char *metrics = exported();
     char *header = read_source("include/ddblock/metrics.h"); /* documents name functions, too */
