@@ -194,6 +194,24 @@ CMAKE
     runs
 }
 
+cmake_recipe() {
+    sed -n '/^```cmake$/,/^```$/{/^```/d;p}' "$ROOT/docs/install.md"
+}
+
+# It only configures the project, since the next test builds the same targets.
+@test "a CMake project can fetch the source" {
+    git -C "$ROOT" rev-parse HEAD || skip "no checkout of git"
+    mkdir fetching
+    cp "$ROOT/examples/first_lock.c" fetching/program.c
+    cat >fetching/CMakeLists.txt <<CMAKE
+cmake_minimum_required(VERSION 3.22)
+project(program LANGUAGES C)
+$(cmake_recipe | sed "s# main)# $(git -C "$ROOT" rev-parse HEAD))#; s#URL#$(realpath "$ROOT")#")
+CMAKE
+    cmake -G Ninja -S fetching -B fetching-build
+    ninja -C fetching-build -t query program | grep -F _deps/ddblock-build/src/libddblock.a
+}
+
 # Its own buffer_init, tests, options and install rules stay its own.
 @test "a CMake project can include the source, and use link-time optimisation" {
     mkdir -p including/vendor
@@ -203,7 +221,8 @@ CMAKE
     cat >including/CMakeLists.txt <<CMAKE
 cmake_minimum_required(VERSION 3.22)
 project(program LANGUAGES C)
-$(sed -n '/^```cmake$/,/^```$/{/^```/d;p}' "$ROOT/docs/install.md")
+$(documented add_subdirectory)
+$(cmake_recipe | sed 1,3d)
 target_sources(program PRIVATE own.c)
 add_executable(shared program.c own.c)
 target_link_libraries(shared PRIVATE ddblock::ddblock)
