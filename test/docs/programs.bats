@@ -66,6 +66,19 @@ holds_through_a_child() {
     holds_through_a_child ./short ./long
 }
 
+@test "go-and-java.md: a program that hangs, and an image without a shell" {
+    command -v go >/dev/null || skip 'Go is not installed'
+    block docs/go-and-java.md package go | sed 's/time.Second/time.Hour/; s/"--grace", "3s"/"--grace", "1s", os.Args[1]/' >hangs.go
+    GOCACHE=$ROOT/build/go/cache go build hangs.go
+    start ./hangs --max-hold=5s
+    in_time grep -qx 'token 1' log
+    kill -STOP $!
+    ddblock run --table locks --wait 1m report -- grep -q 'reached --max-hold' log
+
+    run -1 env PATH="$PWD/bin" ./hangs --max-hold=0
+    [[ $output == *'exit status 127'* && $output != *token* ]]
+}
+
 @test "go-and-java.md: Java" {
     command -v javac >/dev/null || skip 'there is no Java compiler'
     block docs/go-and-java.md class java >Report.java

@@ -86,7 +86,7 @@ const COMMAND_RECIPES = {
 
 const LAMBDA = {
     isStartedAgain: true, diesOfSigterm: true,
-    overlaps: [{ events: /outage/, page: "docs/lambda.md", says: "another invocation may run beside it" }]
+    overlaps: [{ events: /outage/, page: "docs/lambda.md", says: "another invocation may run at the same time" }]
 };
 
 /** @type {Record<string, Recipe>} */
