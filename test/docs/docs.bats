@@ -110,7 +110,10 @@ system_directories() {
 @test "README: the C program runs on dynalite as shown, in the version that the tests use" {
     local version
     version=$(grep -oP '"dynalite": "\K[^"]+' "$ROOT/test/npm/package.json")
-    [ "$(grep -ho 'npx dynalite[^`]*' "$ROOT"/{README,docs/tutorial}.md | uniq)" = "npx dynalite@$version --host 127.0.0.1 --port 8000" ]
+    block README.md dynalite sh | grep " dynalite@$version$"
+    # The emulator takes a free port here, and ends as soon as it listens.
+    block README.md dynalite sh | sed '1d; s/8000\(.*\))/0\1, function () { console.log(this.address().address); this.close(); })/' >start
+    [ "$(NODE_PATH=$ROOT/test/npm/node_modules sh start)" = 127.0.0.1 ]
     [ -e "$ROOT/build/release/src/libddblock.a" ] ||
         skip 'there is no release build: cmake --preset release'
     [ -n "${DDBLOCK_TEST_DYNALITE_ENDPOINT:-}" ] || skip 'there is no dynalite'
