@@ -17,9 +17,10 @@ setup() {
     [ -e "${DDBLOCK_RELEASE:-}" ] || skip 'there is no release build: cmake --preset release'
     without_configuration
     unset "${!AWS_ENDPOINT@}" AWS_REGION
-    for name in first threads table; do
+    for name in first threads; do
         block docs/c.md "$name.c - " c >$name.c
     done
+    cp "$ROOT/examples/table.c" .
     pids=()
 }
 
@@ -114,7 +115,14 @@ C
     [ "$(./example 2>&1)" = held ]
 }
 
-@test "steps 3 and 5: a second acquisition in one thread waits for as long as waiting.md says" {
+# Prints each row as the seconds for both kinds of lock, and a statement that sets its option.
+table_of_waits() {
+    sed -n '/^| none |/,/^$/p' "$ROOT/docs/c.md" | tr -d '`' |
+        sed -E 's/at once/0/g; s/none//; s/the client.s /shared./; s/wait_ms/options.&/' |
+        awk -F '|' 'NF { print $3 + 0, $4 + 0, $2 ";" }'
+}
+
+@test "steps 3 and 5: a second acquisition in one thread waits for as long as the guide says" {
     local row=0 options open closed kind expected
     while read -r open closed options; do
         for kind in open closed; do
@@ -154,26 +162,42 @@ C
             ./wait$row 3>&- &
             pids+=($!)
         done
-    done <<'SECONDS'
-20 1
-10 0 shared.retry_count = 0;
-0 0 options.wait_ms = 0;
-3 3 options.wait_ms = 3000;
-SECONDS
+    done < <(table_of_waits)
     [ "$row" -eq 8 ]
     for row in "${pids[@]}"; do wait "$row"; done
 }
 
+# Starts the guide's emulator, but on a free port and from the tests' packages, which must have the guide's version.
+start_emulator() {
+    local -x NODE_PATH=$ROOT/test/npm/node_modules
+    local report='function () { console.log(String(this.address().port)); }'
+    block docs/c.md 'npm install' | grep "dynalite@$(node -p 'require("dynalite/package.json").version')\$"
+    bash -c "exec $(block docs/c.md 'npm install' | sed -n "s/8000\(.*\))/0\1, $report)/p" | cut -c 3-)" >port 3>&- &
+    pids+=($!)
+    in_time test -s port
+    eval "$(block docs/c.md 'export AWS' | sed "s/^..//; s/8000/$(<port)/")"
+}
+
+@test "step 6: the loop of events is that of table.c" {
+    block docs/c.md DDBLOCK_EVENT_LOST c | sed 's/^/        /' | grep . >excerpt
+    [[ $(<table.c) == *"$(<excerpt)"* ]]
+}
+
+@test "step 6: a table with a sort key" {
+    start_emulator
+    sed -i "/ddblock_id id/a $(grep -o 'id.sort = .*;' "$ROOT/docs/c.md")
+            /table.partition_key/a table.sort_key = \"site\";" table.c
+    block docs/c.md 'cc table.c' | sed 's/--partition-key/--sort-key site:S &/' | does_what_it_shows
+}
+
 @test "step 6: a table, and the libraries that only a table loads" {
-    [ -n "${DDBLOCK_TEST_DYNALITE_ENDPOINT:-}" ] || skip 'there is no emulator: see test/support/engines.js'
-    local library own="s/my-locks/guide-$$-$RANDOM/"
-    eval "$(block docs/c.md 'export AWS' | sed "s#^..##; s#http://localhost:8000#$DDBLOCK_TEST_DYNALITE_ENDPOINT#")"
-    sed -i "$own" table.c
+    local library
+    start_emulator
     compile first
     compile table
-    block docs/c.md 'cc table.c' | sed "$own" | does_what_it_shows
+    block docs/c.md 'cc table.c' | does_what_it_shows
     for library in libcurl.so.4 libcrypto.so.3; do
-        grep -qF "$library" "$ROOT/docs/c.md"
+        grep -qF "$library" "$ROOT/docs/install.md"
         [[ $(ldd table) != *"$library"* ]]
         touch "$library" # An empty file cannot be loaded.
         LD_LIBRARY_PATH=$PWD:$LD_LIBRARY_PATH ./first 0

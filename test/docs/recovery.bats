@@ -50,9 +50,10 @@ PYTHON
 
 @test "the examples recover after a crash" {
     local name pid
-    for name in first threads table; do
+    for name in first threads; do
         block docs/c.md "$name.c - " c | compile cc $name.c
     done
+    compile cc table.c <"$ROOT/examples/table.c"
     compile cc first_lock.c <"$ROOT/examples/first_lock.c"
     compile c++ first_lock_cpp.cpp <"$ROOT/examples/first_lock.cpp"
     block docs/cpp.md leader cpp | compile c++ leader.cpp
@@ -64,7 +65,7 @@ PYTHON
 
     recovers '"backup"' ./first 0
     recovers '"report"' ./threads
-    STORE='"my-locks", partition_key="mylocks", sort_key="site"' recovers '("my-fail-open-lock", "eu")' ./table
+    STORE='"my-locks", partition_key="mylocks"' recovers '"my-fail-open-lock"' ./table
     recovers '"a"' ./first_lock locks a
     recovers '"a"' ./first_lock_cpp locks a
     recovers '"leader"' ./leader
