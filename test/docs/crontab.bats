@@ -60,8 +60,8 @@ results() {
 
 @test "the scheduled line of each page and of the help does its work once, in its directory" {
     local line
-    ddblock help run | sed -n '/^    ddblock run .*--schedule/{N; s/\\\n//; s/^/0 3 * * */p}' >help
-    run -0 grep -h -m 1 '^0 3 .*--schedule' help "$ROOT"/{docs/jobs.md,docs/cron-on-aws.md,man/ddblock-run.1}
+    ddblock help run | sed -n '/^    ddblock run .*--schedule/{N; s/\\\n//; s/^/0 3 * * */p}' >example
+    run -0 grep -h -m 1 '^0 3 .*--schedule' example "$ROOT"/{docs/jobs.md,docs/cron-on-aws.md,man/ddblock-run.1}
     [ "${#lines[@]}" -eq 4 ]
     for line in "${lines[@]}"; do
         on_three_servers "$line"
