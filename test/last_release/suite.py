@@ -19,7 +19,7 @@ from xml.etree import ElementTree
 
 ROOT = Path(__file__).resolve().parents[2]
 MAY_FAIL = Path(__file__).with_name("may_fail")
-REASONS = ("corrected result", "reworded message", "private name")
+REASONS = ("corrected result", "reworded message", "removed hint", "private name")
 SKIPPED = 77
 
 # The files that are suites, and their names. test_native.py tests only private modules, and
