@@ -8,6 +8,7 @@ import logging
 import os
 from _thread import RLock
 from contextlib import suppress
+from ctypes import addressof
 
 from . import _native as native
 from ._callbacks import on_new_thread
@@ -32,6 +33,8 @@ class Log:
     def __init__(self) -> None:
         self.fd, write_end = os.pipe2(os.O_NONBLOCK | os.O_CLOEXEC)
         self.pipe = native.LogPipe(write_end)
+        # These fields of the C options send the library's log into the pipe.
+        self.fields = {"log": native.LOG_TO_PIPE, "log_user": addressof(self.pipe)}
         self._reader = io.FileIO(self.fd, closefd=False)
         self._reading = RLock()
         self._lines: collections.deque[tuple[int, bytes]] = collections.deque()
