@@ -8,14 +8,19 @@
 #include "base/clock.h"
 #include "conventions/liveness.h"
 #include "inspect/paused.h"
-#include "output/columns.h"
 
-enum { WIDE_TERMINAL = 100, OWNER_COLUMNS_MIN = 16 };
+enum { WIDE_TERMINAL = 100 };
+
+/* True for our default owner, "ddblock@VERSION_USER@HOST[PID]". */
+static bool is_default_owner(const char *owner)
+{
+    return fnmatch("ddblock@*_*@*]", owner, 0) == 0;
+}
 
 const char *holder_short_owner(const ddblock_info *info, size_t line_width)
 {
     const char *owner = info->owner;
-    bool is_ours = fnmatch("ddblock@*_*@*]", owner, 0) == 0;
+    bool is_ours = is_default_owner(owner);
 
     if (info_is_pause(info)) {
         return pause_author(info);
@@ -49,16 +54,22 @@ char *holder_text(char *target, size_t size, const ddblock_info *holder)
     return with_token(target, size, escape_owner(owner, holder->owner), holder);
 }
 
-char *holder_short_text(char *target, size_t size, const ddblock_info *holder, size_t line_width,
-                        size_t reserved)
+char *holder_short_text(char *target, size_t size, const ddblock_info *holder)
 {
-    size_t room =
-        line_width > reserved + OWNER_COLUMNS_MIN ? line_width - reserved : OWNER_COLUMNS_MIN;
     char owner[ESCAPED_SIZE];
-    char fitted[COLUMNS_SIZE];
 
-    (void)escape_owner(owner, holder_short_owner(holder, line_width));
-    return with_token(target, size, columns_shorten(fitted, owner, room), holder);
+    (void)escape_owner(owner, holder_short_owner(holder, WIDE_TERMINAL));
+    return with_token(target, size, owner, holder);
+}
+
+char *holder_name(char target[ESCAPED_SIZE], const ddblock_info *holder)
+{
+    char *pid = strrchr(escape_owner(target, holder_short_owner(holder, WIDE_TERMINAL)), '[');
+
+    if (pid != NULL && is_default_owner(holder->owner)) {
+        *pid = '\0';
+    }
+    return target;
 }
 
 int64_t holder_held_ms(const ddblock_info *holder, int64_t now_unix_ms)

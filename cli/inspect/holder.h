@@ -16,10 +16,11 @@ char *holder_text(char *target, size_t size, const ddblock_info *holder);
  * version of its library. A narrow terminal also omits the user if there is a process id. */
 const char *holder_short_owner(const ddblock_info *info, size_t line_width);
 
-/* As holder_text, but with the short owner. That loses its middle if it would leave fewer than
- * reserved columns for the rest of the line. */
-char *holder_short_text(char *target, size_t size, const ddblock_info *holder, size_t line_width,
-                        size_t reserved);
+/* As holder_text, but a default owner loses the name and version of its library. */
+char *holder_short_text(char *target, size_t size, const ddblock_info *holder);
+
+/* Writes only the owner, escaped, and of a default owner only the user and host. Returns target. */
+char *holder_name(char target[ESCAPED_SIZE], const ddblock_info *holder);
 
 /* Returns how long the holder has had the lock, by the time that "show" prints. The result is
  * negative if the holder recorded no time, or one that is ahead of our clock. */
