@@ -90,7 +90,7 @@ class _Posted:
 
 
 # Each of these queues has one thread that watches it. A thread for each callback would be slow:
-# beside a busy thread, every start of a thread waits several milliseconds for the GIL.
+# while another thread is busy, each start waits several milliseconds for the GIL.
 _watched: dict[tuple[int, int], collections.deque[_Posted]] = {}  # by the ids of process and loop
 
 
