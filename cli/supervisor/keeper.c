@@ -268,19 +268,20 @@ static const char *fate_text(const struct rules_config *config, bool expires)
 }
 
 /* Reports that ddblock has died. A child writes the message, so that neither a stalled reader nor a
- * mutex that was held at the fork can delay SIGKILL. The child starts a new session, so that it
- * counts as a daemon and not as part of the tree. */
+ * mutex that was held at the fork can delay SIGKILL. It must stay in the keeper's session: if it
+ * left while tree_kill ran, it could be stopped with the tree and then spared as a daemon. */
 static void report_death(const struct keeper *keeper)
 {
     const struct keeper_options *options = keeper->options;
     bool expires = !instant_is_never(keeper->event.lease_ends);
     sigset_t alarm_only;
+    pid_t child = fork();
 
-    if (fork() != 0) {
+    if (child != 0) {
+        keeper->shared->tree.messenger = child;
         (void)close(STDERR_FILENO);
         return;
     }
-    (void)setsid();
     descriptors_close_between(STDERR_FILENO + 1, INT_MAX);
     (void)sigemptyset(&alarm_only);
     (void)sigaddset(&alarm_only, SIGALRM);

@@ -33,6 +33,7 @@ struct tree {
     atomic_uint reaped;  /* incremented each time before the keeper reaps a process */
     atomic_bool adopts;  /* false: orphans go to init, not to the keeper or ddblock */
     atomic_bool gone;    /* the whole tree has ended, and the keeper exits */
+    pid_t messenger;     /* the keeper's child that reports ddblock's death; not in the tree */
 
     /* The following pids are numbered as in /proc. They differ from those that kill() takes if
      * /proc was mounted for an outer PID namespace. */

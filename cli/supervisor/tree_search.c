@@ -30,12 +30,22 @@ static bool is_tree_session(const struct tree *tree, const struct process_table 
     return sessions_have(&tree->daemons.remembered, session);
 }
 
+/* The group rules out a pid that was reused. If /proc is that of an outer PID namespace, the
+ * messenger is not recognised, and ends with the tree at the latest. */
+static bool is_messenger(const struct tree *tree, const struct process_entry *process)
+{
+    return process->pid == tree->messenger && process->group == tree->keeper;
+}
+
 /* Returns OUTSIDE, OWN or INNER for a process, given the memberships found so far for its parent
  * and the other processes in the table. */
 static int membership_of(const struct tree *tree, const struct process_table *table,
                          const struct process_entry *process, const struct process_entry *parent,
                          pid_t own_session)
 {
+    if (is_messenger(tree, process)) {
+        return OUTSIDE;
+    }
     if (process->parent == tree->root) {
         /* ddblock may have children from before its exec, such as a tee(1) for its output. */
         bool is_older = tree->root != tree->keeper &&
