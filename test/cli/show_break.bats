@@ -121,7 +121,8 @@ once_asked() {
     [[ $output == *"heartbeat     not watched"* ]]
     once_asked true n "$DDBLOCK" break "${PLACE[@]}" "$LOCK"
     [[ $output == *"heartbeat     none was seen for 5 s"* ]]
-    run -0 "$DDBLOCK" break --yes "${PLACE[@]}" "$LOCK"
+    mkfifo "$BATS_TEST_TMPDIR/input" # it stays open, since the end of the input would end the watching too
+    run -0 "$DDBLOCK" break --yes "${PLACE[@]}" "$LOCK" <>"$BATS_TEST_TMPDIR/input"
     [[ $output == *"heartbeat     not watched"*"broke the lock"* ]]
 }
 

@@ -3,6 +3,7 @@
 #include "support/testing.h"
 
 #include <dirent.h>
+#include <limits.h>
 #include <semaphore.h>
 #include <stdio.h>
 #include <unistd.h>
@@ -193,6 +194,30 @@ TEST_WITH(a_store_that_is_closed_leaves_its_place, set_up, tear_down)
     stores[1] = NULL;
     assert_int_equal(sem_wait(&changed[LAST]), 0);
     assert_false(is_behind(LAST));
+}
+
+static int count_mappings(const char *name)
+{
+    FILE *maps = fopen("/proc/self/maps", "re");
+    char line[PATH_MAX];
+    int count = 0;
+
+    assert_non_null(maps);
+    while (fgets(line, sizeof(line), maps) != NULL) {
+        count += strstr(line, name) != NULL;
+    }
+    (void)fclose(maps);
+    return count;
+}
+
+TEST_WITH(closed_stores_leave_nothing_mapped, set_up, tear_down)
+{
+    assert_true(count_mappings("-life\n") > 0);
+    for (size_t i = 0; i < STORES; i++) {
+        backend_destroy(stores[i], false);
+        stores[i] = NULL;
+    }
+    assert_int_equal(count_mappings("-life\n"), 0);
 }
 
 TEST_WITH(places_belong_to_a_name_with_all_its_slots, set_up, tear_down)
