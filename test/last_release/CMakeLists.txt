@@ -8,15 +8,8 @@ if(NOT names)
     set(names suites) # one test, which says why there are none
 endif()
 foreach(name ${names})
-    # They run on ministack, since three send requests without a date, which dynoxide refuses. But this one would never
-    # end there, because ministack keeps a half-closed connection open.
-    set(emulator "")
-    if(name STREQUAL node_set-ups)
-        set(emulator env DDBLOCK_TEST_EMULATOR=dynoxide
-            node ${PROJECT_SOURCE_DIR}/test/support/engines.js ${PROJECT_SOURCE_DIR}/build/log/last-release/${name})
-    endif()
     add_test(NAME last_release_${name}
-             COMMAND ${PROJECT_SOURCE_DIR}/test/support/keep_files.sh ${emulator} ${suite} ${PROJECT_BINARY_DIR} ${name})
+             COMMAND ${PROJECT_SOURCE_DIR}/test/support/keep_files.sh ${suite} ${PROJECT_BINARY_DIR} ${name})
     set_tests_properties(last_release_${name} PROPERTIES LABELS "last_release;long" SKIP_RETURN_CODE 77)
 endforeach()
 apply_test_durations()

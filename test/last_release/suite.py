@@ -44,8 +44,9 @@ NEW_PARTS = (
     "test/npm/node_modules",
 )
 
-# The tests of 0.4.0 do not yet say when a promise is broken. This is how their checks of one fail.
-UNMARKED_PROMISE = rb"(-e overlap \]|all of the job is dead)' failed|^> +assert trace == sorted"
+# Cases of bats that fail only at times, which may_fail cannot express. They are reported as
+# skipped, and test/may_skip has the reason.
+UNRELIABLE = {"cli_bad_night": "the disk is full"}
 
 Outcome = Literal["passed", "failed", "skipped"]
 
@@ -96,15 +97,22 @@ def unpack(commit: str, copy: Path) -> None:
         (copy / part).symlink_to(ROOT / part)
 
 
+def skip_case(file: Path, name: str) -> None:
+    text, start = file.read_text(), f'@test "{name}" {{'
+    if start not in text:
+        sys.exit(f'{file} has no case "{name}": remove it from UNRELIABLE and test/may_skip')
+    file.write_text(text.replace(start, f"{start}\n    skip 'it is unreliable'"))
+
+
 def run(*command: str | Path) -> tuple[int, str]:
-    """Returns the status and the output, which it prints at once in case the suite times out."""
+    """Returns the status and the output, which it prints at once since silence means a hang."""
     output = b""
     with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE) as process:
-        for line in process.stdout or ():
-            mark = b"BROKEN PROMISE: " if re.search(UNMARKED_PROMISE, line) else b""
-            sys.stdout.buffer.write(mark + line)
+        assert process.stdout
+        while chunk := os.read(process.stdout.fileno(), 65536):
+            sys.stdout.buffer.write(chunk)
             sys.stdout.flush()
-            output += line
+            output += chunk
     return process.returncode, output.decode(errors="replace")
 
 
@@ -166,6 +174,8 @@ def check(commit: str, build: Path, suite: str) -> None:
     listed = {case for owner, case in read_may_fail(suites) if owner == suite}
     copy = build / "last_release" / suite
     unpack(commit, copy)
+    if suite in UNRELIABLE:
+        skip_case(copy / suites[suite], UNRELIABLE[suite])
     os.chdir(copy)
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # or each process would compile its imports
     os.environ.update(

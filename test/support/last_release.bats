@@ -79,13 +79,6 @@ only_listed_cases_fail() {
     run -77 suite cli_a
 }
 
-@test "an overlap in an old test is reported as a broken promise" {
-    printf '@test "a" {\n%s\n%s\n}\n' 'touch overlap' '[ ! -e overlap ]' >test/cli/a.bats
-    commit
-    run -1 suite cli_a
-    [[ $output == *"BROKEN PROMISE"* ]]
-}
-
 @test "an entry needs one of the three reasons" {
     list cli_a test_changed 'new behaviour'
     run -1 suite cli_a
