@@ -27,7 +27,7 @@ node_test() {
     local name failed=0
     local -A pids
     for name; do
-        with_addon timeout "${NODE_TEST_SECONDS:-300}" node --test-reporter=tap "$ROOT/bindings/node/test/$name.test.js" \
+        with_addon node --test-reporter=tap "$ROOT/bindings/node/test/$name.test.js" \
             </dev/null >"$BATS_TEST_TMPDIR/$name" 2>&1 3>&- &
         pids[$name]=$!
     done

@@ -9,5 +9,5 @@ setup() {
 }
 
 @test "both packages with the same certificates, agents and proxies, and with a client for each request" {
-    NODE_TEST_SECONDS=700 node_test set-ups
+    node_test set-ups
 }

@@ -48,7 +48,7 @@ async function expectCause(hold, cause, commands = ["status", "status --json", "
     }
 }
 
-describe("the cause of a loss", { concurrency: true, timeout: 120000, skip: ENDPOINT === undefined && "no emulator" }, () =>
+describe("the cause of a loss", { concurrency: true, skip: ENDPOINT === undefined && "no emulator" }, () =>
 {
     it("keys that expire", async t =>
     {

@@ -1,4 +1,5 @@
 /* hang_test.c - what a test prints when it hangs in the library. */
+#include <signal.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -21,6 +22,23 @@ static void deadlock(void)
                                NULL);
 }
 
+TEST(each_case_is_guarded_under_its_own_name)
+{
+    char text[256] = "";
+    int output = memfd_create("output", MFD_CLOEXEC);
+    pid_t child = fork();
+
+    if (child == 0) {
+        (void)dup2(output, STDERR_FILENO);
+        (void)raise(SIGTRAP);
+        child_exit(0);
+    }
+    assert_int_equal(child_status(child), 1);
+    assert_true(pread(output, text, sizeof(text) - 1, 0) > 0);
+    (void)close(output);
+    assert_non_null(strstr(text, "\nHUNG: each_case_is_guarded_under_its_own_name\n"));
+}
+
 /* The store's thread blocks nearly all signals, and must print its stack all the same. */
 TEST(a_hang_prints_the_stacks_of_all_threads)
 {
@@ -37,7 +55,7 @@ TEST(a_hang_prints_the_stacks_of_all_threads)
     assert_int_equal(child_status(child), 1);
     assert_true(pread(output, text, sizeof(text) - 1, 0) > 0);
     (void)close(output);
-    assert_non_null(strstr(text, "it hangs: a deadlock\n"));
+    assert_non_null(strstr(text, "\nHUNG: a deadlock\n"));
     for (const char *at = text; (at = strstr(at + 1, "\nthread ")) != NULL;) {
         const char *frames = strchr(at + 1, '\n');
 

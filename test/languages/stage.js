@@ -13,7 +13,6 @@ const { Actor, LANGUAGES } = require("./actor.js");
 const { DDBLOCK, start, tap } = require("../support/tap");
 
 const ENDPOINT = process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT;
-const TIMEOUT_MS = 120000; /* a scenario takes a few seconds */
 
 /* So long that only a release can pass a lock on before the test times out. */
 const USUAL = { lease: 600000, heartbeat: 1000, poll: 50, partition_key: "id" };
@@ -107,7 +106,7 @@ function scenario(title, { stores = ["file", "table"], languages = LANGUAGES }, 
     {
         for (const [store, language] of stores.flatMap(each => languages.map(one => [each, one])))
         {
-            test(`${language}, ${store}`, { timeout: TIMEOUT_MS }, async t =>
+            test(`${language}, ${store}`, async t =>
             {
                 const stage = new Stage(t, store);
 

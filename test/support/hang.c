@@ -17,14 +17,14 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { PROGRAM_S = 3600, FRAMES_MAX = 64, STACK_MS_MAX = 10000 };
+enum { DEFAULT_S = 3600, FRAMES_MAX = 64, STACK_MS_MAX = 10000 };
 
 /* The sanitizers' own function, which also prints files and lines. */
 __attribute__((weak)) void sanitizer_print_stack(void) __asm__("__sanitizer_print_stack_trace");
 __attribute__((weak)) void sanitizer_log_to(const char *) __asm__("__sanitizer_set_report_path");
 
 static timer_t timer;
-static time_t program_end_s;
+static time_t limit_s;
 static const char *_Atomic guarded = "the program";
 static atomic_bool reporting;
 static atomic_int printed; /* the thread that last printed its stack */
@@ -76,7 +76,7 @@ void hang_report(const char *what)
     (void)getrlimit(RLIMIT_NOFILE, &files); /* the test may have used up its descriptors */
     files.rlim_cur = files.rlim_max;
     (void)setrlimit(RLIMIT_NOFILE, &files);
-    say("it hangs: ");
+    say("\nHUNG: ");
     say(what);
     say("\n");
     fd = open("/proc/self/task", O_RDONLY | O_DIRECTORY | O_CLOEXEC); /* opendir() allocates */
@@ -105,21 +105,12 @@ static void on_trap(int number)
     }
 }
 
-static time_t now_s(void)
-{
-    struct timespec now = {0};
-
-    (void)clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec;
-}
-
 void hang_guard(const char *what, int seconds)
 {
-    time_t end_s = seconds > 0 ? now_s() + seconds : program_end_s;
-    struct itimerspec when = {.it_value.tv_sec = end_s < program_end_s ? end_s : program_end_s};
+    struct itimerspec when = {.it_value.tv_sec = seconds > 0 ? seconds : limit_s};
 
     guarded = what;
-    (void)timer_settime(timer, TIMER_ABSTIME, &when, NULL);
+    (void)timer_settime(timer, 0, &when, NULL);
 }
 
 /* A forked child inherits no timer (fork(2)). */
@@ -139,7 +130,7 @@ __attribute__((constructor)) static void guard_program(void)
 
     (void)backtrace(&frame, 1); /* the first call loads libgcc, which a handler must not do */
     (void)sigaction(SIGTRAP, &(struct sigaction){.sa_handler = on_trap}, NULL);
-    program_end_s = now_s() + (seconds != NULL ? strtol(seconds, NULL, 10) : PROGRAM_S);
+    limit_s = seconds != NULL ? strtol(seconds, NULL, 10) : DEFAULT_S;
     create_timer();
     (void)pthread_atfork(NULL, NULL, create_timer);
 }

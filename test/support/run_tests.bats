@@ -9,7 +9,7 @@ setup() {
     . "$BATS_TEST_DIRNAME/../../scripts/run_tests.sh"
     cd "$BATS_TEST_TMPDIR"
     LOGS=.
-    unset DDBLOCK_TEST_MAY_SKIP LSAN_OPTIONS UBSAN_OPTIONS TSAN_OPTIONS # of the run that this test is part of
+    unset DDBLOCK_TEST_{MAY_SKIP,HANG_IS_FINAL} LSAN_OPTIONS UBSAN_OPTIONS TSAN_OPTIONS # of the run that this test is part of
     # shellcheck disable=SC2317 # run_tests calls it
     ctest_beside_emulators() {
         "${fixed_layout[@]}" ctest "$@"
@@ -31,10 +31,37 @@ with_tests() {
 
 ONCE='[ -e ran ] || { touch ran; echo "said at first"; exit 1; }'
 
+to_the_verdict() {
+    run_tests p quick
+    print_verdict
+}
+
 @test "each test is reported as it ends" {
     with_tests
+    run -0 to_the_verdict
+    [[ $output == *"1/1 Test #1: good"*$'\n==> Passed: 1 of 1 quick tests. Skipped cases: 0' ]]
+    [[ $output != *"one at a time"* ]]
+}
+
+is_final_only_in_ci() {
     run -0 run_tests p quick
-    [[ $output == *"1/1 Test #1: good"*"100% tests passed"* && $output != *"one at a time"* ]]
+    [[ $output == *FLAKY* ]]
+    rmdir b/ran
+    DDBLOCK_TEST_HANG_IS_FINAL=1 run -1 run_tests p quick
+    [[ $output == *"hangs is never repeated"* && $output != *"one at a time"* ]]
+}
+
+@test "a hang is repeated, except in CI" {
+    with_tests stuck "! mkdir ran || DDBLOCK_TEST_HANG_S=1 '$BATS_TEST_DIRNAME/keep_files.sh' sleep 987"
+    is_final_only_in_ci
+}
+
+@test "a timeout counts as a hang, and another failure does not" {
+    with_tests stuck '! mkdir ran || exec sleep 987'
+    echo 'set_tests_properties(stuck PROPERTIES TIMEOUT 3)' >>b/CTestTestfile.cmake
+    is_final_only_in_ci
+    with_tests slow "${ONCE//ran/was}"
+    DDBLOCK_TEST_HANG_IS_FINAL=1 run -0 run_tests p quick
 }
 
 @test "one that fails once is called flaky, with the reason" {
@@ -109,18 +136,18 @@ is_reported() {
     [ "$(cat quick/run t.*/run)" = $'1\n1' ]
 }
 
-@test "the summary names skipped and repeated cases" {
+@test "repeated cases are named, and skipped ones are counted and listed in a file" {
     printf '%s\n' 'ok 1 in bats # skip no root' '    ok 2 - in node # SKIP' '[  SKIPPED ] in_cmocka' \
         '[  SKIPPED ] 1 test(s), listed below:' 'SKIPPED [1] a.py:3: too old' '    # REPEATED a row' 'not ok 3 listed' >said
     with_tests many 'cat ../said' slow 'if mkdir ran; then echo not ok 1 a late one; false; fi'
-    run -0 run_tests p quick
-    diff <(grep '^SKIPPED\|^REPEATED' <<<"$output" | LC_ALL=C sort) - <<'END'
-REPEATED many: a row
-REPEATED slow: a late one
-SKIPPED many: [1] a.py:3: too old
-SKIPPED many: in bats: no root
-SKIPPED many: in node:
-SKIPPED many: in_cmocka
+    run -0 to_the_verdict
+    [ "${lines[-1]}" = '==> Passed: 3 of 3 quick tests, 1 of them only when repeated. Skipped cases: 4, listed in ./quick/skipped.txt' ]
+    [ "$(grep '^SKIPPED\|^REPEATED' <<<"$output")" = $'REPEATED slow: a late one\nREPEATED many: a row' ]
+    diff <(LC_ALL=C sort quick/skipped.txt) - <<'END'
+many: [1] a.py:3: too old
+many: in bats: no root
+many: in node:
+many: in_cmocka
 END
 }
 
