@@ -60,7 +60,7 @@ missing_for_build() {
 missing_for_bench() {
     has_library 'jansson >= 2.14' || echo libjansson-dev
     has_command openssl || echo openssl
-    [ -e /etc/ssl/certs/ca-certificates.crt ] || echo ca-certificates
+    test/support/system_ca_file.sh >/dev/null 2>&1 || echo ca-certificates
 }
 
 # … and those that the quick tests need.
@@ -76,28 +76,32 @@ missing_for_tests() {
     has_command curl || echo curl
     has_command perl || echo perl # for a job that forks quickly
     [ -e /usr/share/zoneinfo/Europe/Berlin ] || echo tzdata
-    has_command strace || echo strace # which holds up the keeper
     has_command ps || echo procps
     has_command script || echo bsdutils
     has_command sqlite3 || echo sqlite3
+    has_command setsid || echo util-linux
+    missing_for_addon
+    missing_for_python
+}
+
+# … and those without which some quick tests are skipped.
+missing_optional_for_tests() {
+    has_command strace || echo strace # which holds up the keeper
     has_command tmux || echo tmux
     has_command vi || echo vim-tiny
     has_command systemd-tmpfiles || echo systemd-standalone-tmpfiles
-    has_command less || echo less
     has_command mandoc || echo mandoc # these two look at the manual pages
     has_command abidw || echo abigail-tools # and the binary interface
     has_command doxygen || echo doxygen # which reads the headers for the reference
     has_command man || echo man-db
     has_command zsh || echo zsh # these two complete words
     has_command fish || echo fish
-    has_command setsid || echo util-linux
     has_command psql || echo postgresql-client
-    missing_for_addon
-    missing_for_python
 }
 
 # … and those that only the long tests need.
 missing_for_long_tests() {
+    has_command zsh || echo zsh
     has_command meson || echo meson
     has_command spin || echo spin
     has_command sudo || echo sudo # these two change a system too much for one quick test each
@@ -199,23 +203,34 @@ die_without_apt() {
     die "this system has no apt, so install its own packages for what Debian calls: $*"$'\n'"$advice"
 }
 
+can_install() {
+    has_command apt-get && { [ "$(id -u)" -eq 0 ] || has_command sudo; }
+}
+
+apt_get_as_root() {
+    local sudo=()
+    [ "$(id -u)" -eq 0 ] || sudo=(sudo)
+    "${sudo[@]}" env DEBIAN_FRONTEND=noninteractive apt-get "$@"
+}
+
+fetch_package_lists() {
+    [ -n "${fetched_lists-}" ] || step 'Fetching the list of packages' apt_get_as_root update -q
+    fetched_lists=yes
+}
+
 # install_packages NAME…: installs Debian packages, as root or with sudo.
 install_packages() {
-    local as_root=() packages=() name unmet=''
+    local packages=() name unmet=''
     [ $# -gt 0 ] || return 0
     has_command apt-get || die_without_apt "$@"
+    can_install || die "please install these packages, as root: apt-get install $*"
     printf '==> These Debian packages are missing, and will be installed: %s\n' "$*"
-    if [ "$(id -u)" -ne 0 ]; then
-        has_command sudo || die "please install these packages, as root: apt-get install $*"
-        as_root=(sudo)
-    fi
-    as_root+=(env DEBIAN_FRONTEND=noninteractive)
-    step 'Fetching the list of packages' "${as_root[@]}" apt-get update -q
+    fetch_package_lists
     for name; do
         packages+=("$(offered_package "$name")") || unmet=yes
     done
     [ -z "$unmet" ] || die 'nothing was installed. A container with Debian 12 or 13 has all that is needed.'
-    step "Installing the packages" "${as_root[@]}" apt-get install -q -y --no-install-recommends "${packages[@]}"
+    step "Installing the packages" apt_get_as_root install -q -y --no-install-recommends "${packages[@]}"
     for name; do # An older version may hide the one that was installed.
         case $name in
         nodejs) has_node || die "$(command -v node) is too old: put Node.js 18 or later first in PATH" ;;
@@ -223,6 +238,21 @@ install_packages() {
         cargo*) has_cargo || die "$(command -v cargo) is too old: put Rust 1.88 or later first in PATH" ;;
         esac
     done
+}
+
+# install_optional_packages COMMAND…: installs those that it can of the packages that the command prints as missing,
+# and names the others.
+# shellcheck disable=SC2046
+install_optional_packages() {
+    local missing name
+    missing=$("$@")
+    [ -n "$missing" ] || return 0
+    ! can_install || (
+        fetch_package_lists
+        install_packages $(for name in $missing; do ! apt_offers "$name" 0 || echo "$name"; done)
+    ) || true
+    missing=$("$@")
+    [ -z "$missing" ] || printf '==> Some tests will be skipped, for lack of what Debian calls: %s\n' "${missing//$'\n'/ }"
 }
 
 # debian_archive SUITE: prints the address of this system's mirror for a suite such as trixie or trixie-security.
@@ -364,7 +394,9 @@ missing_postgresql() {
 unpack_postgresql() {
     local package
     package=$(missing_postgresql)
-    [ -z "$package" ] || unpack_server "$package"
+    [ -n "$package" ] || return 0
+    [ -z "$(missing_for_server "$package")" ] && unpack_server "$package" ||
+        echo 'There is no PostgreSQL: the tests that need it are skipped.'
 }
 
 unpack_nginx() {
@@ -383,6 +415,7 @@ install_for_tests() {
     local server
     ! has_command python3 || require_python
     install_packages $(missing_for_build; missing_for_tests)
+    install_optional_packages missing_optional_for_tests
     server=$(missing_postgresql) # now that apt has its lists
-    [ -z "$server" ] || install_packages $(missing_for_server "$server")
+    [ -z "$server" ] || install_optional_packages missing_for_server "$server"
 }

@@ -19,7 +19,7 @@ make_certificates() {
     issue intermediate root "${authority[@]}"
     issue server intermediate subjectAltName=IP:127.0.0.1
     cat "$scratch"/{server.crt,intermediate.crt,server.key} >"$scratch/server.pem"
-    cat /etc/ssl/certs/ca-certificates.crt "$scratch/root.crt" >"$scratch/bundle.pem"
+    cat "$(test/support/system_ca_file.sh)" "$scratch/root.crt" >"$scratch/bundle.pem"
     export BENCH_CERTIFICATE=$scratch/server.pem AWS_CA_BUNDLE=$scratch/bundle.pem
     export NODE_EXTRA_CA_CERTS=$scratch/root.crt
     export SSL_CERT_FILE=$scratch/bundle.pem SSL_CERT_DIR=$scratch/none # Go would read the same roots twice

@@ -7,6 +7,7 @@ teardown() {
 }
 
 @test "systemd-tmpfiles leaves all parts of a lock file that is in use" {
+    command -v systemd-tmpfiles >/dev/null || skip "no systemd-tmpfiles to test with"
     cd "$BATS_TEST_TMPDIR"
     mkdir tmp
     PLACE=(--file "$PWD/tmp/locks")
