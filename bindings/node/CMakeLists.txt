@@ -13,7 +13,7 @@ if(NOT NODE_HEADERS OR (CMAKE_CROSSCOMPILING AND NOT DDBLOCK_LINKED))
 endif()
 
 # Copies, not links: Node.js follows links, and would look for the addon beside the sources.
-file(GLOB files CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} lib/*.js install.js package.json)
+file(GLOB files CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} lib/*.js lib/*/*.js install.js package.json)
 foreach(file ${files})
     set(copy ${CMAKE_CURRENT_BINARY_DIR}/${file})
     add_custom_command(OUTPUT ${copy} DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${file}

@@ -7,14 +7,14 @@ const { isGeneratorFunction } = require("util").types;
 
 const { check, clientOptions, warnOfLibraryOptions } = require("./config.js");
 const { errorOf, warnOnce } = require("./errors.js");
-const { fallbackFor } = require("./fallback.js");
+const { fallbackFor } = require("./own-client/fallback.js");
 const { breakLock, listLocks, showLock } = require("./inspect.js");
 const { Library, LibraryLock, idOf } = require("./library.js");
 const { ASYNC_DISPOSE, callBack, soon } = require("./life.js");
 const { acquire, workUnder } = require("./lock.js");
 const { acquireAll } = require("./lock-all.js");
 const { checkedOptions, isJob } = require("./options.js");
-const { GUID_SIZE, OwnClientLock } = require("./own-client.js");
+const { GUID_SIZE, OwnClientLock } = require("./own-client/own-client.js");
 const { speaksForItself } = require("./place.js");
 const { createTable } = require("./table.js");
 

@@ -2,7 +2,7 @@
 "use strict";
 
 const { errorOf, needsLibrary } = require("./errors.js");
-const { infoOf } = require("./item.js");
+const { infoOf } = require("./own-client/item.js");
 const { idOf, keyOf } = require("./library.js");
 const { checkNames } = require("./options.js");
 const requests = require("./requests.js");

@@ -1,7 +1,7 @@
 /* item.js - describes an item that the program's own client has read, in the same way as the addon. */
 "use strict";
 
-const requests = require("./requests.js");
+const requests = require("../requests.js");
 
 /* The owner of a pause begins with this text (docs/protocol.md, "Pauses"). */
 const PAUSE_PREFIX = "ddblock-pause:";

@@ -7,11 +7,11 @@
 const crypto = require("crypto");
 const { inspect } = require("util");
 
-const { errorOf, refusalOf, warnIgnored } = require("./errors.js");
+const { errorOf, refusalOf, warnIgnored } = require("../errors.js");
 const { holderOf } = require("./item.js");
-const { EVENT, TIMER_MS_MAX } = require("./life.js");
+const { EVENT, TIMER_MS_MAX } = require("../life.js");
 const { POLL_MS_MAX, pollForRelease } = require("./poll.js");
-const requests = require("./requests.js");
+const requests = require("../requests.js");
 
 const GUID_SIZE = 64;
 

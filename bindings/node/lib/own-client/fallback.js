@@ -6,10 +6,10 @@ const { createRequire } = require("module");
 const path = require("path");
 const { callbackify } = require("util");
 
-const { marshall, unmarshall } = require("./attributes.js");
-const { errorOf, warnOnce } = require("./errors.js");
-const { loadAddon } = require("./native.js");
-const { isSdk2, isSdk3, serviceOf } = require("./place.js");
+const { marshall, unmarshall } = require("../attributes.js");
+const { errorOf, warnOnce } = require("../errors.js");
+const { loadAddon } = require("../native.js");
+const { isSdk2, isSdk3, serviceOf } = require("../place.js");
 const { ABORTABLE_GET } = require("./poll.js");
 
 const SDK3 = "@aws-sdk/client-dynamodb";
