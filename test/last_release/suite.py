@@ -31,6 +31,9 @@ SUITES = {
     r"bindings/python/test/test_(?!native)(\w+)\.py": r"python_\1",
     r"bindings/python/test/frameworks/test_(\w+)\.py": r"python_frameworks_\1",
 }
+# Private modules that a suite loads before its first case, so that may_fail cannot excuse their new
+# names. Each entry has the suite's file, the old name and the new one.
+RENAMED = (("bindings/node/test/errors.test.js", '"life.js"', '"async.js"'),)
 # Some tests run the recipes of their manual, which must keep working too.
 OLD_PARTS = ("docs", "test", "bindings/node/test", "bindings/python/test", "pyproject.toml")
 # What the tests find by its path: parts of the product, and installed tools.
@@ -92,6 +95,9 @@ def unpack(commit: str, copy: Path) -> None:
     copy.mkdir(parents=True)
     archive = git("archive", commit, *OLD_PARTS, ":!*.c", ":!test/fuzz")
     subprocess.run(["tar", "-xC", copy], input=archive, check=True)
+    for name, old, new in RENAMED:
+        if (file := copy / name).exists():
+            file.write_text(file.read_text().replace(old, new))
     for part in NEW_PARTS:
         (copy / part).parent.mkdir(parents=True, exist_ok=True)
         (copy / part).symlink_to(ROOT / part)

@@ -5,15 +5,15 @@ const crypto = require("crypto");
 const os = require("os");
 const { isGeneratorFunction } = require("util").types;
 
+const { ASYNC_DISPOSE, callBack, soon } = require("./async.js");
 const { check, clientOptions, warnOfLibraryOptions } = require("./config.js");
 const { errorOf, warnOnce } = require("./errors.js");
-const { fallbackFor } = require("./own-client/fallback.js");
 const { breakLock, listLocks, showLock } = require("./inspect.js");
 const { Library, LibraryLock, idOf } = require("./library.js");
-const { ASYNC_DISPOSE, callBack, soon } = require("./life.js");
-const { acquire, workUnder } = require("./lock.js");
 const { acquireAll } = require("./lock-all.js");
+const { acquire, workUnder } = require("./lock.js");
 const { checkedOptions, isJob } = require("./options.js");
+const { fallbackFor } = require("./own-client/fallback.js");
 const { GUID_SIZE, OwnClientLock } = require("./own-client/own-client.js");
 const { speaksForItself } = require("./place.js");
 const { createTable } = require("./table.js");
@@ -49,7 +49,7 @@ class State
     #library;   /* sends the requests, unless #ownClient is set */
     #ownClient; /* the program's object with get, put and delete */
     #closed = false;
-    #lives = new Set(); /* the acquisitions and inspections that have not ended */
+    #pending = new Set(); /* the acquisitions and inspections that have not ended */
 
     constructor(config, kind, failsClosed)
     {
@@ -140,7 +140,7 @@ class State
             return;
         }
         acquire(tell => this.#createImpl(config, { ...checked, next }, tell),
-            { sendsHeartbeats: config.heartbeatPeriodMs > 0, signal, lives: this.#lives }, callback);
+            { sendsHeartbeats: config.heartbeatPeriodMs > 0, signal, pending: this.#pending }, callback);
     }
 
     async acquireAll(ids, options)
@@ -159,7 +159,7 @@ class State
     {
         return new Promise((resolve, reject) =>
         {
-            const life = {
+            const inspection = {
                 close(ended)
                 {
                     reject(errorOf("CANCELLED", "the client was closed"));
@@ -168,8 +168,8 @@ class State
             };
 
             this.#checkOpen();
-            action(this.#library).finally(() => this.#lives.delete(life)).then(resolve, reject);
-            this.#lives.add(life);
+            action(this.#library).finally(() => this.#pending.delete(inspection)).then(resolve, reject);
+            this.#pending.add(inspection);
         });
     }
 
@@ -201,7 +201,7 @@ class State
     async close()
     {
         this.#closed = true;
-        await Promise.all([...this.#lives].map(life => new Promise(resolve => life.close(resolve))));
+        await Promise.all([...this.#pending].map(each => new Promise(resolve => each.close(resolve))));
         this.#library?.close();
     }
 }

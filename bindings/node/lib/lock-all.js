@@ -2,8 +2,8 @@
  * library's groups: with a program's own DynamoDB client, the requests do not go through the library. */
 "use strict";
 
+const { ASYNC_DISPOSE } = require("./async.js");
 const { errorOf } = require("./errors.js");
-const { ASYNC_DISPOSE } = require("./life.js");
 const { compareIds } = require("./order.js");
 
 /* This is DDBLOCK_GROUP_MAX of the C library. */

@@ -7,11 +7,12 @@
 const crypto = require("crypto");
 const { inspect } = require("util");
 
+const { EVENT } = require("../acquisition.js");
+const { TIMER_MS_MAX } = require("../async.js");
 const { errorOf, refusalOf, warnIgnored } = require("../errors.js");
-const { holderOf } = require("./item.js");
-const { EVENT, TIMER_MS_MAX } = require("../life.js");
-const { POLL_MS_MAX, pollForRelease } = require("./poll.js");
 const requests = require("../requests.js");
+const { holderOf } = require("./item.js");
+const { POLL_MS_MAX, pollForRelease } = require("./poll.js");
 
 const GUID_SIZE = 64;
 
@@ -51,8 +52,8 @@ function looksDead(item)
     return Date.now() - item.lockAcquiredTimeUnixMs >= item.leaseDurationMs;
 }
 
-/* Implements one acquisition through the program's own client. life.js describes the interface. config is as described
- * in requests.js, plus guid, heartbeatPeriodMs, maxHoldMs and watchdogMs. Without leaseDurationMs, the lock fails
+/* Implements one acquisition through the program's own client. acquisition.js describes the interface. config is as
+ * described in requests.js, plus guid, heartbeatPeriodMs, maxHoldMs and watchdogMs. Without leaseDurationMs, the lock fails
  * closed. */
 class OwnClientLock
 {

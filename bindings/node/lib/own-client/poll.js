@@ -1,7 +1,7 @@
 /* poll.js - looks for the release of a lock through the program's own client, while own-client.js waits. */
 "use strict";
 
-const { soon } = require("../life.js");
+const { soon } = require("../async.js");
 const requests = require("../requests.js");
 
 /* The period doubles from the first of these to the second, so a short hold is noticed soon, and a long one costs
