@@ -89,7 +89,6 @@ TEST(what_is_broken_is_said)
          "the profile \"p\" has mfa_serial, but ddblock cannot ask for a code"},
         {"[profile p]\nweb_identity_token_file=/x\n",
          "the profile \"p\" has web_identity_token_file but not role_arn"},
-        {"[profile p]\nlogin_session = s\n", "the profile \"p\" has login_session"},
     };
 
     for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {

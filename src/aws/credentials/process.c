@@ -1,11 +1,6 @@
 /* process.c - credentials that a command prints: credential_process.
  *
- * https://docs.aws.amazon.com/sdkref/latest/guide/feature-process-credentials.html
- *
- * The command is run by /bin/sh, as in the SDKs for C, Go, Java and JavaScript. The AWS CLI splits
- * it by the rules of a shell and runs it without one. A line that works for all of them is a path
- * and arguments, quoted where they hold spaces. The command is trusted, because it comes from the
- * user's own file and runs with the user's rights. */
+ * https://docs.aws.amazon.com/sdkref/latest/guide/feature-process-credentials.html */
 #include "aws/credentials/process.h"
 
 #include "aws/credentials/json.h"
@@ -18,9 +13,9 @@ enum {
     TIMEOUT_MS = 60 * 1000, /* the user may have to touch a security key */
 };
 
-ddblock_status credentials_process_get(const struct aws_settings *settings, const char *command,
-                                       const char *source, struct credentials **ret_credentials,
-                                       ddblock_error *error)
+ddblock_status credentials_process_get(const struct aws_settings *settings, const char *path,
+                                       const char *const *arguments, const char *source,
+                                       struct credentials **ret_credentials, ddblock_error *error)
 {
     struct credentials *credentials = NULL;
     ddblock_error reason = {0};
@@ -28,7 +23,7 @@ ddblock_status credentials_process_get(const struct aws_settings *settings, cons
     ddblock_status status;
 
     buffer_init(&output, OUTPUT_SIZE_MAX);
-    status = subprocess_run(command, TIMEOUT_MS, &settings->closing, &output, &reason);
+    status = subprocess_run(path, arguments, TIMEOUT_MS, &settings->closing, &output, &reason);
     if (status != DDBLOCK_OK) {
         (void)status_set(error, status, "%s %s", source, reason.message);
     } else {

@@ -4,11 +4,12 @@
 
 #include "aws/credentials.h"
 
-/* Runs the command. source appears in messages: "the credential_process of the profile \"x\"".
+/* Runs a command, given as for execv(). source appears in messages: "the credential_process of the
+ * profile \"x\"".
  *
  * Returns DDBLOCK_NO_CREDENTIALS, DDBLOCK_UNAVAILABLE or DDBLOCK_NO_MEMORY. */
-ddblock_status credentials_process_get(const struct aws_settings *settings, const char *command,
-                                       const char *source, struct credentials **ret_credentials,
-                                       ddblock_error *error);
+ddblock_status credentials_process_get(const struct aws_settings *settings, const char *path,
+                                       const char *const *arguments, const char *source,
+                                       struct credentials **ret_credentials, ddblock_error *error);
 
 #endif

@@ -2,12 +2,13 @@
  *
  * https://docs.aws.amazon.com/sdkref/latest/guide/file-format.html. If a profile has several kinds
  * of credentials, they take precedence in the order of the SDKs for C and JavaScript: a role;
- * static credentials; SSO; a command. But in a profile that is used as a source_profile, static
- * credentials come first, so that a profile may name itself as source_profile. */
+ * static credentials; SSO; a command; a login. But in a profile that is used as a source_profile,
+ * static credentials come first, so that a profile may name itself as source_profile. */
 #include <stdio.h>
 #include <string.h>
 
 #include "aws/credentials.h"
+#include "aws/credentials/login.h"
 #include "aws/credentials/process.h"
 #include "aws/credentials/sso.h"
 #include "aws/credentials/sts.h"
@@ -19,10 +20,6 @@ enum {
     DEPTH_MAX = 8,         /* roles in a chain; two are common */
     SOURCE_SIZE_MAX = 128, /* "the profile \"…\"" */
 };
-
-#define LET_THE_CLI_DO_IT                                                                          \
-    "let the AWS CLI do it, with credential_process = aws configure export-credentials "           \
-    "--profile NAME --format process in a separate profile"
 
 /* A profile in a chain of source_profile. */
 struct profile_link {
@@ -195,7 +192,10 @@ static enum credentials_answer assume_role(const struct profile_link *step,
         return fail(step, "has source_profile and credential_source: remove one of them", error);
     }
     if (say(step, "mfa_serial") != NULL) {
-        return fail(step, "has mfa_serial, but ddblock cannot ask for a code; " LET_THE_CLI_DO_IT,
+        return fail(step,
+                    "has mfa_serial, but ddblock cannot ask for a code; let the AWS CLI do it, "
+                    "with credential_process = aws configure export-credentials --profile NAME "
+                    "--format process in a separate profile",
                     error);
     }
     answer = source_profile != NULL ? get_source_profile(step, source_profile, &base, error)
@@ -226,15 +226,20 @@ static enum credentials_answer get_role(const struct profile_link *step,
                                                        ret_credentials, error));
 }
 
+/* The command is run by /bin/sh, as in the SDKs for C, Go, Java and JavaScript. The AWS CLI splits
+ * it by the rules of a shell and runs it without one. A line that works for all of them is a path
+ * and arguments, quoted where they hold spaces. The command is trusted, because it comes from the
+ * user's own file and runs with the user's rights. */
 static enum credentials_answer run_process(const struct profile_link *step, const char *command,
                                            struct credentials **ret_credentials,
                                            ddblock_error *error)
 {
+    const char *const arguments[] = {"sh", "-c", command, NULL};
     char source[sizeof("the credential_process of ") + SOURCE_SIZE_MAX];
 
     (void)snprintf(source, sizeof(source), "the credential_process of %s", step->source);
-    return answer_of(
-        credentials_process_get(step->lookup.settings, command, source, ret_credentials, error));
+    return answer_of(credentials_process_get(step->lookup.settings, "/bin/sh", arguments, source,
+                                             ret_credentials, error));
 }
 
 /* Gets the credentials of a profile with neither a role nor static credentials. */
@@ -253,7 +258,8 @@ static enum credentials_answer get_other(const struct profile_link *step,
         return run_process(step, command, ret_credentials, error);
     }
     if (say(step, "login_session") != NULL) {
-        return fail(step, "has login_session, which ddblock cannot use; " LET_THE_CLI_DO_IT, error);
+        return answer_of(
+            credentials_login_get(&step->lookup, step->source, ret_credentials, error));
     }
     (void)status_set(error, DDBLOCK_NO_CREDENTIALS, "%s has none%s", step->source,
                      say(step, "export AWS_ACCESS_KEY_ID") != NULL

@@ -67,9 +67,9 @@ static bool find_terminal(void)
 }
 
 /* Returns 0 or an errno. */
-static int spawn(struct subprocess *process, const char *command, int output)
+static int spawn(struct subprocess *process, const char *path, const char *const *arguments,
+                 int output)
 {
-    const char *const arguments[] = {"sh", "-c", command, NULL};
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
     int code = ENOMEM;
@@ -78,15 +78,14 @@ static int spawn(struct subprocess *process, const char *command, int output)
     (void)posix_spawnattr_init(&attributes);
     set_attributes(&attributes, process->has_terminal);
     if (set_actions(&actions, output)) {
-        code = posix_spawn(&process->pid, "/bin/sh", &actions, &attributes, (char **)arguments,
-                           environ);
+        code = posix_spawn(&process->pid, path, &actions, &attributes, (char **)arguments, environ);
     }
     (void)posix_spawnattr_destroy(&attributes);
     (void)posix_spawn_file_actions_destroy(&actions);
     return code;
 }
 
-static int start(struct subprocess *process, const char *command)
+static int start(struct subprocess *process, const char *path, const char *const *arguments)
 {
     int ends[2];
     int code;
@@ -96,7 +95,7 @@ static int start(struct subprocess *process, const char *command)
     }
     (void)fcntl(ends[0], F_SETFL, O_NONBLOCK);
     process->has_terminal = find_terminal();
-    code = spawn(process, command, ends[1]);
+    code = spawn(process, path, arguments, ends[1]);
     (void)close(ends[1]);
     if (code != 0) {
         (void)close(ends[0]);
@@ -179,12 +178,13 @@ static void kill_it(struct subprocess *process)
     }
 }
 
-ddblock_status subprocess_run(const char *command, int64_t timeout_ms, const atomic_bool *cancelled,
-                              struct buffer *output, ddblock_error *error)
+ddblock_status subprocess_run(const char *path, const char *const *arguments, int64_t timeout_ms,
+                              const atomic_bool *cancelled, struct buffer *output,
+                              ddblock_error *error)
 {
     struct subprocess process = {.fd = -1};
     struct instant deadline = instant_add(clock_now(), duration_from_ms(timeout_ms));
-    int code = start(&process, command);
+    int code = start(&process, path, arguments);
     bool done;
 
     if (code != 0) {

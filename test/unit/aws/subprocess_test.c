@@ -23,7 +23,8 @@ static ddblock_status run(const char *command, int64_t timeout_ms, char *text, s
     ddblock_status status;
 
     buffer_init(&output, 64 * 1024);
-    status = subprocess_run(command, timeout_ms, &cancelled, &output, error);
+    status = subprocess_run("/bin/sh", (const char *[]){"sh", "-c", command, NULL}, timeout_ms,
+                            &cancelled, &output, error);
     snprintf(text, size, "%s", buffer_string(&output));
     buffer_finish(&output);
     return status;
