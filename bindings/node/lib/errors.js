@@ -107,6 +107,11 @@ function needsLibrary(feature)
     return errorOf("INVALID", `${feature} needs ${LIBRARY}`);
 }
 
+function warn(message)
+{
+    process.emitWarning(message, "DdblockWarning");
+}
+
 /* The most distinct warnings that are emitted and remembered. Warnings quote unknown option names, so the limit bounds
  * the memory if a program takes those names from its input. */
 const WARNINGS_MAX = 100;
@@ -118,7 +123,7 @@ function warnOnce(message)
     if (!warned.has(message) && warned.size < WARNINGS_MAX)
     {
         warned.add(message);
-        process.emitWarning(message, "DdblockWarning");
+        warn(message);
     }
 }
 
@@ -129,5 +134,5 @@ function warnIgnored(feature)
 }
 
 module.exports = {
-    errorOf, lossOf, needsLibrary, outcomeOf, refusalOf, setRetryable, thrownError, warnIgnored, warnOnce, withId
+    errorOf, lossOf, needsLibrary, outcomeOf, refusalOf, setRetryable, thrownError, warn, warnIgnored, warnOnce, withId
 };

@@ -3,7 +3,7 @@
 "use strict";
 
 const { loadAddon } = require("./native.js");
-const { errorOf, thrownError } = require("./errors.js");
+const { errorOf, thrownError, warn } = require("./errors.js");
 const { trustOptions } = require("./trust.js");
 
 /* Credentials that expire sooner than this are about to be replaced, so a reopened store does not inherit them. */
@@ -117,15 +117,17 @@ function openLocalStore(file)
 {
     const addon = loadAddon();
     const store = new Store();
+    const warnings = [];
 
     try
     {
-        addon.openLocalStore(store, file);
+        addon.openLocalStore(store, file, warnings);
     }
     catch (error)
     {
         throw thrownError(error);
     }
+    warnings.forEach(message => warn(`${file}: ${message}`));
     return store;
 }
 

@@ -128,29 +128,50 @@ out:
     return NULL;
 }
 
-/* openLocalStore(object, path): opens a lock file, or a memory store if path is undefined, and
- * attaches it to object. */
+/* The array of warnings for the lock file that this thread is opening, if any. */
+static _Thread_local napi_value opening_warnings;
+
+/* The log of a lock file. It ignores the lines of later calls and of other threads, where
+ * JavaScript is out of reach. */
+static void collect_warning(void *env, ddblock_log_level level, const char *message)
+{
+    uint32_t count = 0;
+
+    if (level <= DDBLOCK_LOG_WARNING && opening_warnings != NULL &&
+        values_check(env, napi_get_array_length(env, opening_warnings, &count))) {
+        (void)values_check(
+            env, napi_set_element(env, opening_warnings, count, values_text(env, message)));
+    }
+}
+
+/* openLocalStore(object, path, warnings): opens a lock file, or a memory store if path is
+ * undefined, and attaches it to object. Appends the library's warnings about the file to the array
+ * warnings. */
 napi_value store_open_local(napi_env env, napi_callback_info info)
 {
     struct addon *addon = NULL;
     struct store *store = NULL;
     char *path = NULL;
-    napi_value arguments[2];
+    napi_value arguments[3];
     ddblock_file_options options;
     ddblock_status status = DDBLOCK_NO_MEMORY;
     ddblock_error error = {.status = DDBLOCK_NO_MEMORY, .message = "no memory for a store"};
 
-    if (!addon_get(env, &addon) || !values_arguments(env, info, 2, arguments) ||
+    if (!addon_get(env, &addon) || !values_arguments(env, info, 3, arguments) ||
         !values_string(env, arguments[1], &path)) {
         return NULL;
     }
     ddblock_file_options_init(&options);
     options.path = path;
+    options.log = collect_warning;
+    options.log_user = env;
     store = create_store(addon);
     if (store != NULL) {
         store->is_file = path != NULL;
+        opening_warnings = arguments[2];
         status = path != NULL ? ddblock_store_open_file(&options, &store->handle, &error)
                               : ddblock_store_open_memory(&store->handle, &error);
+        opening_warnings = NULL;
     }
     free(path);
     if (status != DDBLOCK_OK) {

@@ -1,15 +1,17 @@
-/* warnings.test.js - no option is ignored silently. */
+/* warnings.test.js - no option is ignored silently, and no hazard of a lock file. */
 "use strict";
 
 const assert = require("assert");
+const { execFileSync } = require("child_process");
 const { randomUUID } = require("crypto");
 const { once } = require("events");
 const fs = require("fs");
+const os = require("os");
 const path = require("path");
 const test = require("node:test");
 
 const support = require("./support.js");
-const { FailClosed, FailOpen, memoryStore } = require(support.PACKAGE);
+const { FailClosed, FailOpen, fileStore, memoryStore } = require(support.PACKAGE);
 
 const CONFIG = { lockTable: "locks", partitionKey: "id", leaseDurationMs: 20000 };
 
@@ -173,7 +175,7 @@ async function outcomeOf(program, env = {})
 {
     const id = randomUUID();
     const { out, code } = await support.run(`
-        const { FailOpen, memoryStore } = require(${JSON.stringify(support.PACKAGE)});
+        const { FailOpen, fileStore, memoryStore } = require(${JSON.stringify(support.PACKAGE)});
         const { DynamoDB } = require(${JSON.stringify(require.resolve("@aws-sdk/client-dynamodb"))});
         const id = "${id}";
         async function use(config) {
@@ -225,3 +227,63 @@ test("ignoreConfiguredEndpointUrls moves no lock, and causes one warning if an e
 });
 
 support.mustEnd();
+
+function newLockFile(t)
+{
+    const directory = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-node-"));
+
+    t.after(() => fs.rmSync(directory, { recursive: true }));
+    return path.join(directory, "locks");
+}
+
+/* Takes a lock in another process, which leaves the file's log behind. Resolves to its token and its warnings. */
+async function lockIn(file, env)
+{
+    const { out, code } = await support.run(`
+        const { FailOpen, fileStore } = require(${JSON.stringify(support.PACKAGE)});
+        new FailOpen({ store: fileStore(${JSON.stringify(file)}), leaseDurationMs: 20000 })
+            .withLock("a", lock => console.log("token " + lock.fencingToken));`, { env });
+
+    assert.strictEqual(code, 0, out);
+    return out;
+}
+
+test("a lock file whose tokens restart is named in a warning", async t =>
+{
+    const file = newLockFile(t);
+
+    assert.strictEqual(await lockIn(file), "token 1\n");
+    assert.strictEqual(await lockIn(file), "token 2\n");
+    fs.rmSync(file);
+    const warnings = await warningsOf(() => fileStore(file));
+    assert.strictEqual(warnings.length, 1);
+    assert(warnings[0].startsWith(`${file}: `));
+    assert.match(warnings[0], /fencing tokens start at 1/);
+});
+
+/* A fake: statfs(2) reports 9P, as it does in gVisor. */
+test("a file system that allows two holders causes a warning, also after another", async t =>
+{
+    const file = newLockFile(t);
+    const input = `#include <sys/vfs.h>
+        int statfs(const char *path, struct statfs *about) { about->f_type = 0x01021997; return 0; }
+        int statfs64(const char *path, struct statfs *about) { return statfs(path, about); }`;
+
+    execFileSync("cc", ["-shared", "-fPIC", "-xc", "-", "-o", `${file}.so`], { input, env: { PATH: process.env.PATH } });
+    await lockIn(file);
+    fs.rmSync(file);
+    assert.match(await lockIn(file, { LD_PRELOAD: `${process.env.LD_PRELOAD ?? ""} ${file}.so` }),
+        /DdblockWarning: .*tokens start at 1[^]*DdblockWarning: .*is on 9P.*two processes may hold a lock/);
+});
+
+test("what a lock file logs after it was opened causes no warning", async t =>
+{
+    assert.deepStrictEqual(await warningsOf(async () =>
+    {
+        const client = new FailOpen({ store: fileStore(newLockFile(t)), leaseDurationMs: 20000 });
+
+        await assert.rejects(client.withLock("a", async () => client.breakLock("a", await client.showLock("a"))),
+            { code: "LockLost" });
+        await client.close();
+    }), []);
+});
