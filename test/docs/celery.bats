@@ -27,6 +27,7 @@ app.conf.broker_transport_options = dict.fromkeys(["data_folder_in", "data_folde
 app.conf.beat_schedule["report"]["last_run_at"] = datetime.now(timezone.utc) - timedelta(days=2)
 END
     TODAY=$(date -u +%F)
+    WALL_CLOCK=$RELEASE/test/chaos/libchaos_wall_clock.so
 }
 
 teardown() {
@@ -37,11 +38,14 @@ teardown() {
     tail "$BATS_TEST_TMPDIR"/*/log || true
 }
 
+ahead_s() {
+    echo $(($(date -ud "$TODAY $1" +%s) - $(date +%s)))
+}
+
 # celery SERVER TIME ARGUMENT…: starts it in a process group of its own, with the clock at that time.
 celery() {
     setsid env -C "$1" PYTHONPATH="$PWD:$RELEASE/bindings/python" PYTHONPYCACHEPREFIX="$ROOT/build/cache/python" \
-        PYTHONDONTWRITEBYTECODE= CHAOS_WALL_AHEAD_S=$(($(date -ud "$TODAY $2" +%s) - $(date +%s))) \
-        LD_PRELOAD="$RELEASE/test/chaos/libchaos_wall_clock.so" \
+        PYTHONDONTWRITEBYTECODE= CHAOS_WALL_AHEAD_S="$(ahead_s "$2")" LD_PRELOAD="$WALL_CLOCK" \
         "$ROOT/build/venv/frameworks/bin/python" -m celery --app tasks "${@:3}" --loglevel info >>"$1/log" 2>&1 3>&- &
     echo "-$!" >>"$1/groups"
     disown
@@ -77,6 +81,7 @@ finishes() {
     kill_server a
     rm slow
     finishes b 'a b'
+    CHAOS_WALL_AHEAD_S=$(ahead_s 04:00) LD_PRELOAD=$WALL_CLOCK "$DDBLOCK_RELEASE" jobs --table locks | grep '^report  *ok '
     start_server late '02:00 tomorrow'
     finishes late 'a b'
     start_server next '03:00 tomorrow'
