@@ -69,7 +69,7 @@ static const struct help help = {
         {
             {EXIT_DONE, "q was pressed"},
             {EXIT_USAGE, NULL},
-            {EXIT_STORE, NULL},
+            {EXIT_STORE, "the store could not be opened, or denied the first read"},
             {EXIT_FAULT, NULL},
             {EXIT_OUTPUT, NULL},
             {EXIT_CONFIGURATION, NULL},
