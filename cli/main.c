@@ -3,6 +3,7 @@
 #include <string.h>
 #include <sys/prctl.h>
 
+#include "base/array.h"
 #include "commands/commands.h"
 #include "commands/version.h"
 #include "options/suggest.h"
@@ -75,7 +76,7 @@ static const char *meant_by(const char *name)
 {
     struct suggestion suggestion;
 
-    for (size_t i = 0; i < sizeof(habits) / sizeof(habits[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(habits); i++) {
         if (strcmp(name, habits[i].name) == 0) {
             return habits[i].meant;
         }

@@ -3,6 +3,7 @@
 
 #include <assert.h>
 
+#include "base/array.h"
 #include "conventions/exclusions.h"
 #include "conventions/job.h"
 #include "conventions/option_names.h"
@@ -27,7 +28,7 @@ static ddblock_status check_run_numbers(const ddblock_acquire_options *options,
         {"gap_before_ms", options->gap_before_ms},     {"gap_after_ms", options->gap_after_ms},
     };
 
-    for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(numbers); i++) {
         if (numbers[i].value < 0 || numbers[i].value > RUN_NUMBER_MAX) {
             return status_set(error, DDBLOCK_INVALID,
                               "%s is %lld, but must lie between 0 and 2^53-1", numbers[i].name,

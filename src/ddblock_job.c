@@ -3,6 +3,7 @@
 
 #include <assert.h>
 
+#include "base/array.h"
 #include "ddblock_check.h"
 #include "ddblock_private.h"
 #include "engine/inspect/list.h"
@@ -18,7 +19,7 @@ const char *ddblock_result_name(ddblock_result result)
         [DDBLOCK_RESULT_DIED] = "died",       [DDBLOCK_RESULT_SKIPPED] = "skipped",
     };
 
-    return (size_t)result < sizeof(names) / sizeof(names[0]) ? names[result] : "unknown";
+    return (size_t)result < ARRAY_SIZE(names) ? names[result] : "unknown";
 }
 
 ddblock_status ddblock_lock_set_result(ddblock_lock *lock, ddblock_result result, int exit_status,

@@ -1,6 +1,7 @@
 /* jobs.c - ddblock jobs: how the scheduled jobs went, and which are overdue. */
 #include <stdio.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "commands/commands.h"
 #include "ddblock_private.h"
@@ -234,7 +235,7 @@ static ddblock_status print_table(const struct listing *found, int64_t now_ms, d
     bool overdue = false;
     bool failed;
 
-    grid_init(&grid, columns, sizeof(columns) / sizeof(columns[0]));
+    grid_init(&grid, columns, ARRAY_SIZE(columns));
     for (size_t i = 0; i < found->count; i++) {
         const ddblock_job *job = found->locks[i].job;
 

@@ -1,6 +1,7 @@
 /* list.c - ddblock list: lists the locks. */
 #include <stdio.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "commands/commands.h"
 #include "inspect/cells.h"
@@ -159,7 +160,7 @@ static void print_table(struct list *list, const struct listing *listing, bool w
     size_t line_width = grid_terminal_width();
     struct grid grid;
 
-    grid_init(&grid, columns, sizeof(columns) / sizeof(columns[0]));
+    grid_init(&grid, columns, ARRAY_SIZE(columns));
     for (size_t i = 0; i < listing->count; i++) {
         add_row(&grid, &listing->locks[i], success, line_width);
     }

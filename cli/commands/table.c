@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "commands/commands.h"
 #include "output/escape.h"
 #include "output/exit.h"
@@ -109,7 +110,7 @@ int command_table(int argc, char **argv)
     char shown[ESCAPED_SIZE];
     ddblock_error error = {0};
 
-    for (size_t i = 0; argc > 1 && i < sizeof(subcommands) / sizeof(subcommands[0]); i++) {
+    for (size_t i = 0; argc > 1 && i < ARRAY_SIZE(subcommands); i++) {
         if (strcmp(argv[1], subcommands[i].name) == 0) {
             return subcommands[i].run(argc - 1, argv + 1);
         }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "commands/commands.h"
 #include "commands/table.h"
 #include "conventions/bounds.h"
@@ -183,7 +184,7 @@ static const char *find_partition(const struct location *location)
     const char *const regions[] = {location->region, getenv("AWS_REGION"),
                                    getenv("AWS_DEFAULT_REGION")};
 
-    for (size_t i = 0; i < sizeof(regions) / sizeof(regions[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(regions); i++) {
         if (regions[i] != NULL && regions[i][0] != '\0') {
             return partition_of(regions[i])->name;
         }
@@ -222,7 +223,7 @@ static const struct template_kind {
 
 static const struct template_kind *find_kind(const char *name)
 {
-    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
         if (strcmp(name, kinds[i].name) == 0) {
             return &kinds[i];
         }

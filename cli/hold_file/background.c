@@ -16,6 +16,7 @@
 
 #include <linux/close_range.h>
 
+#include "base/array.h"
 #include "output/exit.h"
 #include "output/message.h"
 #include "output/writer.h"
@@ -139,7 +140,7 @@ static _Noreturn void be_holder(struct held_lock *held, pid_t parent, int fd, in
     writer_forked();
     (void)prctl(PR_SET_PDEATHSIG, SIGTERM);
     if (getppid() == parent && null_fd >= 0) {
-        close_all_but(kept, sizeof(kept) / sizeof(kept[0]));
+        close_all_but(kept, ARRAY_SIZE(kept));
         replace_standard(null_fd, true, false);
         status = hold(held, fd, log_fd, null_fd);
     }

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "lock/aws_variables.h"
 #include "output/exit.h"
 #include "values/number.h"
@@ -17,7 +18,7 @@ static const char *const state_names[] = {
     [HOLD_IN_DOUBT] = "doubt",
 };
 
-enum { STATES = sizeof(state_names) / sizeof(state_names[0]) };
+enum { STATES = ARRAY_SIZE(state_names) };
 
 /* The hold file stores an instant as milliseconds since the boot, rounded down. INT64_MAX means
  * never. */

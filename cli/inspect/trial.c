@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/random.h"
 #include "base/status.h"
 #include "inspect/contender.h"
@@ -415,8 +416,7 @@ ddblock_status trial_run(const struct location *location, ddblock_finding_functi
     if (status == DDBLOCK_OK) {
         ddblock_status cleaned;
 
-        for (size_t i = 0; i < sizeof(steps) / sizeof(steps[0]) && status == DDBLOCK_OK &&
-                           !is_interrupted(&trial);
+        for (size_t i = 0; i < ARRAY_SIZE(steps) && status == DDBLOCK_OK && !is_interrupted(&trial);
              i++) {
             status = run_step(&trial, steps[i].topic, steps[i].step, found, user);
         }

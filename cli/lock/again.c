@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "base/array.h"
 #include "conventions/job.h"
 #include "ddblock_private.h"
 #include "output/exit.h"
@@ -35,7 +36,7 @@ static void follow_stored(struct lock_session *session, const struct job_schedul
     struct scheduled_run run;
 
     (void)snprintf(with_zone, sizeof(with_zone), "CRON_TZ=%s %s", stored->zone, stored->expression);
-    for (size_t i = 0; i < sizeof(expressions) / sizeof(expressions[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(expressions); i++) {
         if (schedule_find_run("", expressions[i], session->begun_unix_ms, &run, NULL) ==
                 DDBLOCK_OK &&
             run.schedule.id == stored->id) {

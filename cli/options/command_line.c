@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "output/escape.h"
 #include "output/exit.h"
 
@@ -40,7 +41,7 @@ static const char *instead_of_flock(const struct option_list *list, const char *
     static const char *const pairs[][2] = {
         {"timeout", "wait"}, {"nonblock", "no-wait"}, {"command", "shell"}, {"shared", "limit"}};
 
-    for (size_t i = 0; i < sizeof(pairs) / sizeof(pairs[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(pairs); i++) {
         if (strlen(pairs[i][0]) == size && memcmp(pairs[i][0], name, size) == 0 &&
             option_find(list, pairs[i][1], strlen(pairs[i][1])) != NULL) {
             return pairs[i][1];
@@ -111,7 +112,7 @@ static enum line_step unknown_letter(const struct options *options, ddblock_erro
     bool has_number = value[0] != '\0' && value[strspn(value, "0123456789")] == '\0';
     char shown[ESCAPED_SIZE];
 
-    for (size_t i = 0; i < sizeof(habits) / sizeof(habits[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(habits); i++) {
         const char *name = habits[i].name;
 
         if (habits[i].letter == argument[1] &&

@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "output/escape.h"
 #include "output/exit.h"
 
@@ -150,7 +151,7 @@ static void find_misnamed(struct config *config)
     static const char *const names[] = {"ddblock.conf", "config.txt", "config.conf"};
     int directory = (int)(strrchr(config->path, '/') - config->path);
 
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         (void)snprintf(config->ignored, sizeof(config->ignored), "%.*s/%s", directory, config->path,
                        names[i]);
         if (access(config->ignored, F_OK) == 0) {

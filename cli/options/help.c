@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "output/exit.h"
 
 /* The columns at which the description of an option and of an exit status begin. The shell
@@ -34,7 +35,7 @@ static const char *usual_meaning(int status)
         {EXIT_CONFIGURATION, "the configuration, the credentials or the table are wrong"},
     };
 
-    for (size_t i = 0; i < sizeof(usual) / sizeof(usual[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(usual); i++) {
         if (usual[i].status == status) {
             return usual[i].meaning;
         }

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/array.h"
 #include "options/command_line.h"
 #include "options/config.h"
 #include "options/foreign.h"
@@ -27,7 +28,7 @@ static bool read_switch(const char *value, bool *ret_on)
     static const char *const words[] = {"no",   "yes", "off", "on", "false",
                                         "true", "0",   "1",   "n",  "y"};
 
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
         if (strcasecmp(value, words[i]) == 0) {
             *ret_on = i % 2 == 1;
             return true;

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "conventions/bounds.h"
 #include "conventions/exclusions.h"
@@ -25,7 +26,7 @@ static ddblock_status parse_on_lost(const char *flag, const char *value, void *t
     };
     char shown[ESCAPED_SIZE];
 
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
         if (strcmp(value, words[i]) == 0) {
             *(enum on_lost *)target = (enum on_lost)i;
             return DDBLOCK_OK;
@@ -337,7 +338,7 @@ const char *run_options_hint(const struct run_options *run_options)
     if (run_options->lock_is_number) {
         return "; -n takes no number, which was read as the lock's name";
     }
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
         needs_shell = needs_shell || strcmp(command, words[i]) == 0;
     }
     return needs_shell && !run_options->shell

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 
 /* The Unicode blocks whose characters take two columns or none (EastAsianWidth.txt, and the general
@@ -25,7 +26,7 @@ static const struct block {
 
 static size_t width_of(uint32_t character)
 {
-    for (size_t i = 0; i < sizeof(blocks) / sizeof(blocks[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(blocks); i++) {
         if (character >= blocks[i].first && character <= blocks[i].last) {
             return blocks[i].width;
         }

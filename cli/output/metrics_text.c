@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "wire/metric_table.h"
 
@@ -47,7 +48,7 @@ void metrics_label_add(struct buffer *labels, const char *name, const char *valu
 static double value_before(const struct text *text, const char *name, const char *label)
 {
     const char *const parts[] = {name, "{", text->labels, label[0] != '\0' ? "," : "", label, "} "};
-    const size_t count = sizeof(parts) / sizeof(parts[0]);
+    const size_t count = ARRAY_SIZE(parts);
 
     for (const char *line = text->before; line != NULL; line = strchr(line, '\n')) {
         size_t i = 0;

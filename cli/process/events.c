@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "output/exit.h"
 #include "values/least.h"
@@ -19,7 +20,7 @@ static const int ending_signals[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGUSR1, 
 /* How often a lock that has no descriptor is polled. */
 enum { POLL_MS = 50 };
 
-enum { ENDING_SIGNALS = sizeof(ending_signals) / sizeof(ending_signals[0]) };
+enum { ENDING_SIGNALS = ARRAY_SIZE(ending_signals) };
 
 /* Whether the user has pressed ^C. This is global because signals affect the whole process. */
 static enum {

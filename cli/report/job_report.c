@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <signal.h>
 
+#include "base/array.h"
 #include "inspect/job_state.h"
 #include "output/columns.h"
 #include "output/exit.h"
@@ -47,7 +48,7 @@ static void print_runs(const ddblock_job *job)
     struct explained_statuses explained = {0};
     struct grid grid;
 
-    grid_init(&grid, columns, sizeof(columns) / sizeof(columns[0]));
+    grid_init(&grid, columns, ARRAY_SIZE(columns));
     for (size_t i = 0; i < job->run_count; i++) {
         const ddblock_run *run = &job->runs[i];
         char time[UTC_TIME_SIZE];

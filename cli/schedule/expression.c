@@ -7,10 +7,11 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/array.h"
+#include "base/hash.h"
 #include "base/text.h"
 #include "output/escape.h"
 #include "output/exit.h"
-#include "base/hash.h"
 
 /* An expression that lists every value of every field has 420 bytes. */
 enum { EXPRESSION_SIZE_MAX = 1024 };
@@ -148,7 +149,7 @@ static ddblock_status parse_nickname(const char *flag, const char *const *words,
 {
     char shown[ESCAPED_SIZE];
 
-    for (size_t i = 0; i < sizeof(NICKNAMES) / sizeof(NICKNAMES[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(NICKNAMES); i++) {
         if (strcasecmp(words[0], NICKNAMES[i].name) == 0) {
             return count == 1 ? parse_fields(flag, NICKNAMES[i].fields, expression, error)
                               : usage_error(error, "%s: nothing may follow %s", flag, words[0]);
@@ -167,7 +168,7 @@ static ddblock_status parse_nickname(const char *flag, const char *const *words,
 /* Returns the nickname that the word would be with an @ before it, or NULL. */
 static const char *intended_nickname(const char *word)
 {
-    for (size_t i = 0; i < sizeof(NICKNAMES) / sizeof(NICKNAMES[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(NICKNAMES); i++) {
         if (strcasecmp(word, NICKNAMES[i].name + 1) == 0) {
             return NICKNAMES[i].name;
         }

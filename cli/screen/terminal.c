@@ -13,6 +13,8 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include "base/array.h"
+
 static const char enter_sequence[] = "\033[?1049h\033[?25l\033[?7l\033[H\033[2J";
 static const char leave_sequence[] = "\033[0m\033[?7h\033[?25h\033[?1049l";
 
@@ -69,7 +71,7 @@ static void catch_faults(void)
     struct sigaction action = {.sa_handler = on_fault, .sa_flags = (int)SA_RESETHAND};
 
     (void)sigemptyset(&action.sa_mask);
-    for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(faults); i++) {
         (void)sigaction(faults[i], &action, NULL);
     }
 }
@@ -133,7 +135,7 @@ static int read_sequence(void)
             break;
         }
     }
-    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
         if (strcmp(text, keys[i].text) == 0) {
             return (int)keys[i].key;
         }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "inspect/cells.h"
 #include "inspect/holder.h"
 #include "inspect/job_state.h"
@@ -327,7 +328,7 @@ static void lock_rows(struct picture *picture, size_t rows)
     struct grid grid;
     char text[96];
 
-    grid_init(&grid, columns, sizeof(columns) / sizeof(columns[0]));
+    grid_init(&grid, columns, ARRAY_SIZE(columns));
     for (enum rank rank = RANK_HELD; rank < RANKS; rank++) {
         for (size_t i = 0; i < locks->count && at < top + shown; i++) {
             if (rank_of(&locks->locks[i]) == rank && at++ >= top) {

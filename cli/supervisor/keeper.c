@@ -14,6 +14,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "output/exit.h"
 #include "output/message.h"
@@ -148,7 +149,7 @@ static void close_descriptors(const struct keeper *keeper)
     for (;;) {
         int next = INT_MAX;
 
-        for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++) {
+        for (size_t i = 0; i < ARRAY_SIZE(kept); i++) {
             next = kept[i] >= first && kept[i] < next ? kept[i] : next;
         }
         descriptors_close_between(first, next);

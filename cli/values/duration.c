@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "output/escape.h"
 #include "output/exit.h"
 
@@ -26,7 +27,7 @@ static int64_t read_unit(const char **text)
     size_t size = strspn(*text, "abcdefghijklmnopqrstuvwxyz");
     int used = snprintf(name, sizeof(name), " %.*s ", (int)size, *text);
 
-    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(units); i++) {
         if (size > 0 && (size_t)used < sizeof(name) && strstr(units[i].names, name) != NULL) {
             *text += size;
             return units[i].ms;

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "output/escape.h"
 #include "output/exit.h"
 
@@ -34,7 +35,7 @@ ddblock_status key_spec_parse(const char *option, const char *text, struct key_s
                            "%s: the name of a key must have 1 to 255 bytes, but \"%s\" has %zu",
                            option, shown, size);
     }
-    for (size_t i = 0; i < sizeof(reserved) / sizeof(reserved[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(reserved); i++) {
         if (strlen(reserved[i]) == size && memcmp(reserved[i], text, size) == 0) {
             return usage_error(error, "%s: \"%s\" is one of the lock's own attributes", option,
                                reserved[i]);

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "base/array.h"
+
 /* A denial ends in "because no KIND allows the … action" or "with an explicit deny in a KIND". The
  * S3 guide describes IAM's messages in troubleshoot-403-errors.html. */
 const char *denial_policy(const char *message)
@@ -13,7 +15,7 @@ const char *denial_policy(const char *message)
         "a role trust policy",       DENIAL_OWN_POLICY,
     };
 
-    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
         const char *without_article = kinds[i] + strcspn(kinds[i], " ");
 
         if (strstr(message, without_article) != NULL) {

@@ -9,6 +9,7 @@
 #include <strings.h>
 
 #include "aws/credentials.h"
+#include "base/array.h"
 #include "base/status.h"
 #include "conventions/option_names.h"
 #include "wire/arn.h"
@@ -73,7 +74,7 @@ static ddblock_status find_account_mode(const struct lookup *lookup,
     if (found.value == NULL) {
         return DDBLOCK_OK;
     }
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         if (strcasecmp(found.value, names[i]) == 0) {
             *ret_mode = (enum endpoint_account_mode)i;
             return DDBLOCK_OK;

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/callback.h"
 #include "base/text.h"
 
@@ -47,7 +48,7 @@ static const char *const names[] = {
 };
 
 enum {
-    NAMES = sizeof(names) / sizeof(names[0]),
+    NAMES = ARRAY_SIZE(names),
     HOME = NAMES - 1,         /* the index of "HOME", which is the last name */
     LOG_LINE_SIZE_MAX = 1024, /* an error's message and a prefix */
 };

@@ -4,13 +4,15 @@
 
 #include <time.h>
 
+#include "base/array.h"
+
 void thread_hold_signals(sigset_t *ret_before)
 {
     static const int faults[] = {SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGSYS, SIGTRAP};
     sigset_t signals;
 
     (void)sigfillset(&signals);
-    for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(faults); i++) {
         (void)sigdelset(&signals, faults[i]);
     }
     (void)pthread_sigmask(SIG_BLOCK, &signals, ret_before);

@@ -3,6 +3,8 @@
 
 #include <stddef.h>
 
+#include "base/array.h"
+
 enum {
     USES_ONCE = USES_ONCE_PER | USES_RUN_NUMBER, /* marks say which runs are done */
     USES_UNMARKED = USES_EVERY | USES_AGAIN,     /* runs are only recorded */
@@ -125,7 +127,7 @@ uint32_t exclusion_uses(const ddblock_acquire_options *options, ddblock_kind kin
     };
     uint32_t uses = 0;
 
-    for (size_t i = 0; i < sizeof(features) / sizeof(features[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(features); i++) {
         uses |= features[i].is_used ? features[i].bit : 0;
     }
     return uses;
@@ -133,7 +135,7 @@ uint32_t exclusion_uses(const ddblock_acquire_options *options, ddblock_kind kin
 
 static const struct exclusion *first_broken(uint32_t uses, bool for_tool)
 {
-    for (size_t i = 0; i < sizeof(EXCLUSIONS) / sizeof(EXCLUSIONS[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(EXCLUSIONS); i++) {
         const struct exclusion *rule = &EXCLUSIONS[i];
 
         if ((for_tool || rule->library != NULL) && (uses & rule->any_of) != 0 &&

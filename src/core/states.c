@@ -1,6 +1,7 @@
 /* states.c - the allowed state changes of a machine, each with its reason. */
 #include <assert.h>
 
+#include "base/array.h"
 #include "core/machine_internal.h"
 
 static const struct transition transitions[] = {
@@ -75,7 +76,7 @@ static const struct transition transitions[] = {
     {STATE_SWEEPING, STATE_ENDED, "no ghost can come any more"},
 };
 
-enum { ROWS = sizeof(transitions) / sizeof(transitions[0]) };
+enum { ROWS = ARRAY_SIZE(transitions) };
 _Static_assert(ROWS <= 64, "machine.moves has a bit for each row");
 
 const struct transition *transition_row(size_t row)

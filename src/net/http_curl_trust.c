@@ -6,6 +6,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "net/http_curl_common.h"
 #include "net/http_curl_old.h"
 
@@ -27,7 +28,7 @@ static const char *system_ca_file(void)
     if (built_in != NULL) {
         return built_in;
     }
-    for (size_t i = 0; i < sizeof(SYSTEM_CA_FILES) / sizeof(SYSTEM_CA_FILES[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(SYSTEM_CA_FILES); i++) {
         if (access(SYSTEM_CA_FILES[i], R_OK) == 0) {
             return SYSTEM_CA_FILES[i];
         }

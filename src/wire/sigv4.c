@@ -10,6 +10,7 @@
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 
+#include "base/array.h"
 #include "wire/timestamp.h"
 
 #define ALGORITHM  "AWS4-HMAC-SHA256"
@@ -187,7 +188,7 @@ static bool derive(struct sigv4 *signer, const struct sigv4_identity *identity, 
     buffer_clear(&signer->work);
     buffer_append_strings(&signer->work, "AWS4", identity->secret_access_key);
     ok = buffer_ok(&signer->work) && hmac(signer, buffer_bytes(&signer->work), parts[0], key);
-    for (size_t i = 1; ok && i < sizeof(parts) / sizeof(parts[0]); i++) {
+    for (size_t i = 1; ok && i < ARRAY_SIZE(parts); i++) {
         ok = hmac(signer, bytes_from(key, sizeof(key)), parts[i], key);
     }
     if (ok) {

@@ -1,6 +1,8 @@
 /* xml_field.c - the text of one element in a small XML document. */
 #include "wire/xml_field.h"
 
+#include "base/array.h"
+
 enum { DEPTH_MAX = 16 }; /* STS nests four deep */
 
 struct xml_reader {
@@ -153,7 +155,7 @@ static bool read_entity(struct bytes name, uint8_t *ret_character)
     if (name.size > 1 && name.data[0] == '#') {
         return read_number(name, ret_character);
     }
-    for (size_t i = 0; i < sizeof(entities) / sizeof(entities[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(entities); i++) {
         if (bytes_equal_string(name, entities[i].name)) {
             *ret_character = (uint8_t)entities[i].character;
             return true;

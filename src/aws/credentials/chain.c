@@ -1,5 +1,6 @@
 /* chain.c - tries the sources of credentials in order. */
 #include "aws/credentials.h"
+#include "base/array.h"
 #include "base/buffer.h"
 #include "base/status.h"
 
@@ -11,7 +12,7 @@ static credentials_source *const sources[] = {
     credentials_from_imds,
 };
 
-enum { SOURCES = sizeof(sources) / sizeof(sources[0]) };
+enum { SOURCES = ARRAY_SIZE(sources) };
 
 /* The profile option takes precedence over credentials in the environment, which may be there for
  * other programs. AWS_PROFILE has no such precedence, since it is part of that same environment. */

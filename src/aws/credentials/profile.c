@@ -12,6 +12,7 @@
 #include "aws/credentials/process.h"
 #include "aws/credentials/sso.h"
 #include "aws/credentials/sts.h"
+#include "base/array.h"
 #include "base/status.h"
 #include "base/text.h"
 #include "conventions/option_names.h"
@@ -120,7 +121,7 @@ static enum credentials_answer get_named_source(const struct profile_link *step,
     };
     ddblock_error reason = {0};
 
-    for (size_t i = 0; i < sizeof(sources) / sizeof(sources[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(sources); i++) {
         if (strcmp(name, sources[i].name) != 0) {
             continue;
         }

@@ -3,6 +3,7 @@
 
 #include <time.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/random.h"
 #include "wire/xml_field.h"
@@ -87,7 +88,7 @@ static bool says_to_come_again(const struct buffer *body)
         "IDPCommunicationError",
     };
 
-    for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(codes); i++) {
         if (has_code(body, codes[i])) {
             return true;
         }

@@ -13,6 +13,7 @@
 #include "aws/credentials/json.h"
 #include "aws/credentials/service.h"
 #include "aws/small_file.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/status.h"
 #include "base/text.h"
@@ -127,7 +128,7 @@ static bool build_body(const struct cache *cache, struct buffer *body)
     static const char *const names[] = {"clientId", "clientSecret", "refreshToken"};
 
     buffer_append_string(body, "{\"grantType\":\"refresh_token\"");
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         struct bytes value = {0};
 
         if (!raw(buffer_bytes(&cache->text), names[i], &value)) {
@@ -156,7 +157,7 @@ static bool renew_text(const struct cache *cache, struct bytes reply, struct buf
         !raw(reply, "accessToken", &value)) {
         return false;
     }
-    for (size_t i = 0; i < sizeof(members) / sizeof(members[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(members); i++) {
         bool is_end = strcmp(members[i], "expiresAt") == 0;
         bool is_new =
             strcmp(members[i], "accessToken") == 0 || strcmp(members[i], "refreshToken") == 0;

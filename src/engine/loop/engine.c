@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/callback.h"
 #include "base/clock.h"
 #include "base/fork_id.h"
@@ -77,7 +78,7 @@ static void handle_posts(struct engine *engine, struct task *task, unsigned post
     bool alive = (posts & POST_START) == 0 || loop_start(loop, task);
 
     posts &= ~(unsigned)POST_START;
-    for (size_t i = 0; alive && i < sizeof(POSTED) / sizeof(POSTED[0]); i++) {
+    for (size_t i = 0; alive && i < ARRAY_SIZE(POSTED); i++) {
         if ((posts & POSTED[i].post) == 0) {
             continue;
         }

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "wire/metric_table.h"
 
 static const struct {
@@ -109,7 +110,7 @@ size_t metrics_prometheus(const ddblock_metrics *metrics, char *buffer, size_t s
     for (const struct metric *metric = metric_table; metric->name != NULL; metric++) {
         add_metric(&text, metric, metric_value(metric, metrics));
     }
-    for (size_t i = 0; i < sizeof(histograms) / sizeof(histograms[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(histograms); i++) {
         ddblock_histogram histogram;
 
         memcpy(&histogram, (const char *)metrics + histograms[i].offset, sizeof(histogram));

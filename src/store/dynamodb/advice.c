@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "aws/denial.h"
+#include "base/array.h"
 #include "base/status.h"
 #include "base/text.h"
 #include "conventions/option_names.h"
@@ -293,7 +294,7 @@ static const char *throttling_advice(const char *reason)
          "there are too many requests for locks with one partition key"},
     };
 
-    for (size_t i = 0; i < sizeof(advice) / sizeof(advice[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(advice); i++) {
         if (strstr(reason, advice[i][0]) != NULL) {
             return advice[i][1];
         }
@@ -439,7 +440,7 @@ ddblock_status dynamodb_explain_status(const struct dynamodb_table *table,
     };
     char escaped[64];
 
-    for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(states); i++) {
         if (strcmp(description->status, states[i].name) == 0) {
             return states[i].status == DDBLOCK_OK
                        ? DDBLOCK_OK

@@ -3,6 +3,7 @@
 
 #include <assert.h>
 
+#include "base/array.h"
 #include "store/dynamodb/shape.h"
 
 #define DATA_PATHS "#data, dataToken"
@@ -187,7 +188,7 @@ static void add_numbers(struct dynamodb_body *body, unsigned mentions,
         {STEP, ":step", clock_ms(submission) - (int64_t)request->observed_token},
     };
 
-    for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(numbers); i++) {
         if (mentions & numbers[i].mention) {
             dynamodb_body_number(body, numbers[i].placeholder, numbers[i].number);
         }

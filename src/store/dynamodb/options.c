@@ -1,6 +1,7 @@
 /* options.c - the options of a DynamoDB store, checked. */
 #include "store/dynamodb/options.h"
 
+#include "base/array.h"
 #include "base/status.h"
 #include "base/text.h"
 #include "conventions/option_names.h"
@@ -58,7 +59,7 @@ static ddblock_status check_key(const char *option, const char *name, ddblock_er
     if (size < 1 || size > KEY_NAME_SIZE_MAX || !text_is_utf8(bytes_from_string(name))) {
         return option_refuse(error, option, "must be 1 to 255 bytes of UTF-8");
     }
-    for (size_t i = 0; i < sizeof(reserved) / sizeof(reserved[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(reserved); i++) {
         if (strcmp(name, reserved[i]) == 0) {
             return option_refuse(
                 error, option,

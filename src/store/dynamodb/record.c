@@ -1,6 +1,7 @@
 /* record.c - an item of the lock table, in the terms of the protocol. */
 #include "store/dynamodb/record.h"
 
+#include "base/array.h"
 #include "base/text.h"
 #include "wire/attribute.h"
 #include "wire/base64.h"
@@ -269,7 +270,7 @@ static bool has_job_attributes(struct bytes item)
     struct bytes value = {0};
     size_t found = 0;
 
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         found += json_text_find(item, names[i], &value) > 0;
     }
     return found > 1;

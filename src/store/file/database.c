@@ -5,15 +5,16 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/status.h"
 #include "base/text.h"
 #include "store/file/error.h"
 #include "store/file/extra.h"
-#include "store/file/wal.h"
 #include "store/file/open_files.h"
 #include "store/file/path.h"
 #include "store/file/schema.h"
+#include "store/file/wal.h"
 
 enum {
     /* For how long opening waits for a process that is creating or recovering the file. */
@@ -91,7 +92,7 @@ static int harden(sqlite3 *db)
     };
     int rc = SQLITE_OK; /* SQLITE_OK is 0, so rc stays 0 if all calls succeed */
 
-    for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(options); i++) {
         rc |= sqlite3_db_config(db, options[i].option, options[i].value, (int *)NULL);
     }
     (void)sqlite3_limit(db, SQLITE_LIMIT_LENGTH, VALUE_SIZE_MAX);

@@ -12,6 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/status.h"
 #include "base/text.h"
 #include "store/file/error.h"
@@ -58,7 +59,7 @@ const struct file_system *file_path_unreliable(const char *path)
          statfs(dirname(directory), &about) != 0)) {
         return NULL;
     }
-    for (size_t i = 0; i < sizeof(UNRELIABLE) / sizeof(UNRELIABLE[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(UNRELIABLE); i++) {
         if ((uint32_t)about.f_type == UNRELIABLE[i].type) {
             return &UNRELIABLE[i];
         }
@@ -111,7 +112,7 @@ void file_path_touch(const char *path)
 {
     char name[PATH_MAX + 8];
 
-    for (size_t i = 0; i < sizeof(PARTS) / sizeof(PARTS[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(PARTS); i++) {
         (void)snprintf(name, sizeof(name), "%s%s", path, PARTS[i]);
         /* Setting both times to now needs only write access, not ownership: utimensat(2). */
         (void)utimensat(AT_FDCWD, name, NULL, AT_SYMLINK_NOFOLLOW);
@@ -127,7 +128,7 @@ ddblock_status file_path_check(const char *path, ddblock_error *error)
     if (realpath(path, resolved) == NULL) {
         return DDBLOCK_OK; /* the file was just removed, which a later check reports */
     }
-    for (size_t i = 0; i < sizeof(PARTS) / sizeof(PARTS[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(PARTS); i++) {
         int problem;
 
         (void)snprintf(name, sizeof(name), "%s%s", resolved, PARTS[i]);
