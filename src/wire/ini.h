@@ -1,7 +1,7 @@
 /* ini.h - parses AWS's shared config and credentials files.
  *
  * https://docs.aws.amazon.com/sdkref/latest/guide/file-format.html leaves much open. Where the SDKs
- * differ, docs/aws.md describes the choice. */
+ * differ, ddblock-aws(7) describes the choice. */
 #ifndef WIRE_INI_H
 #define WIRE_INI_H
 

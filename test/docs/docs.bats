@@ -142,7 +142,7 @@ system_directories() {
     sed -n '/^    \[profile locks\]/,/^$/s/^    //p' "$ROOT/docs/aws.md" >.aws/config
     grep -q credential_process .aws/config
     # The required output of such a command.
-    sed -n 's/^    {"Version": 1/{"Version": 1/p' "$ROOT/docs/aws.md" |
+    grep '^{"Version": 1' "$ROOT/man/ddblock-aws.7" | sed 's/\.\.\./…/g' |
         sed "s/\"AccessKeyId\": \"…\"/\"AccessKeyId\": \"$AWS_ACCESS_KEY_ID\"/
              s/\"AccountId\": \"…\"/\"AccountId\": \"111122223333\"/
              s/…/made-up/g; s/: \"2026/: \"2126/" >printed
@@ -259,7 +259,7 @@ in_texts() {
 
 # named PATTERN: what the texts about AWS name that is like that.
 named() {
-    grep -ohE "$1" "$ROOT/docs/aws.md" | tr -d '`' | sort -u
+    grep -ohE "$1" "$ROOT"/{docs/aws.md,man/ddblock-aws.7} | tr -d '`' | sort -u
 }
 
 @test "documents and code have the same variables" {
