@@ -12,9 +12,10 @@ extern "C" {
 /* ------------------------------------------------------------------ locks */
 
 /* Ends a lock whose holder is dead or must stop. A fail-open lock is released, and its tokens keep
- * rising; a fail-closed one is deleted. This succeeds only if the item is still the one in `shown`,
- * so a heartbeat in between prevents it. A live holder learns of the loss at its next heartbeat,
- * or, if fail-closed, at its release; until then two may believe that they hold the lock.
+ * increasing; a fail-closed one is deleted. This succeeds only if the item is still the one in
+ * `shown`, so a heartbeat in between prevents it. A live holder learns of the loss at its next
+ * heartbeat, or, if fail-closed, at its release; until then two clients may believe that they hold
+ * the lock.
  *
  * Returns DDBLOCK_OK; DDBLOCK_INVALID if `shown` is not a held lock; DDBLOCK_IN_DOUBT; or what
  * ddblock_show returns. Here DDBLOCK_NOT_ACQUIRED means that the item has changed since it was
@@ -22,13 +23,13 @@ extern "C" {
 DDBLOCK_API ddblock_status ddblock_break(ddblock_store *store, const ddblock_id *id,
                                          const ddblock_info *shown, ddblock_error *error);
 
-/* Lets the fencing tokens of a free lock continue above a number, 1 … 2^53 - 2. Use it after a
+/* Makes the next fencing token of a free lock higher than a number, 1 … 2^53 - 2. Use it after a
  * table or an item was deleted or restored from a backup: the tokens have fallen, and resources
  * that remember higher ones refuse every holder. The item then looks like a lock that was released
  * with that token, so the npm package continues from it, too. Do not use it for a fail-closed lock,
  * which any item would block. A lock whose pause has ended is free.
  *
- * Returns DDBLOCK_OK, also if the tokens are as high already; DDBLOCK_NOT_ACQUIRED if the lock is
+ * Returns DDBLOCK_OK, even if the token is already that high; DDBLOCK_NOT_ACQUIRED if the lock is
  * held, because its holder would write the old token back; DDBLOCK_WRONG_KIND if it is a
  * fail-closed lock; DDBLOCK_BAD_ITEM; DDBLOCK_IN_DOUBT; or what ddblock_show returns. */
 DDBLOCK_API ddblock_status ddblock_raise_token(ddblock_store *store, const ddblock_id *id,
@@ -60,12 +61,12 @@ typedef struct ddblock_table_options {
     const ddblock_tag *tags;
     /* The number of tags. The default is 0. */
     size_t tag_count;
-    /* An optional function that is called now and then during the wait, on the caller's thread. */
+    /* An optional function that is called periodically during the wait, on the caller's thread. */
     void (*progress)(void *user, int64_t waited_ms);
     /* The first argument of the progress function. */
     void *progress_user;
     /* With this flag, an existing table with these keys is accepted. Its tags and deletion
-     * protection stay as they are. */
+     * protection stay as they are, and a warning is logged if they may not be as requested. */
     int64_t if_not_exists;
     /* With this flag, TTL is turned on, so that DynamoDB deletes locks once their forget_ms is
      * over. */
@@ -86,7 +87,7 @@ static inline void ddblock_table_options_init(ddblock_table_options *options)
  *
  * Returns DDBLOCK_OK; DDBLOCK_INVALID (also if the table exists and if_not_exists is off);
  * DDBLOCK_WRONG_SCHEMA if it exists with other keys; or what ddblock_show returns. Here
- * DDBLOCK_PENDING means that the time is over, and the table is not active, or its TTL or
+ * DDBLOCK_PENDING means that the timeout has expired, and the table is not active, or its TTL or
  * point-in-time recovery is not on yet. A failure says what is left to do; calling again with
  * if_not_exists does it. */
 DDBLOCK_API ddblock_status ddblock_table_create(const ddblock_dynamodb_options *options,
@@ -99,7 +100,7 @@ DDBLOCK_API ddblock_status ddblock_table_create(const ddblock_dynamodb_options *
  * against clock errors only if the lock was unused for a day. The function opens a connection of
  * its own, and needs the permission dynamodb:DeleteItem.
  *
- * Returns DDBLOCK_OK, also if there is no item; or what ddblock_show returns. Here
+ * Returns DDBLOCK_OK, even if there is no item; or what ddblock_show returns. Here
  * DDBLOCK_NOT_ACQUIRED means that the lock is held, or that the item is not a lock. After
  * DDBLOCK_UNAVAILABLE the item may or may not be gone. */
 DDBLOCK_API ddblock_status ddblock_table_delete_lock(const ddblock_dynamodb_options *options,

@@ -30,7 +30,7 @@ DDBLOCK_API ddblock_status ddblock_acquire_start(ddblock_client *client, const d
  * DDBLOCK_FOREVER.
  *
  * Returns DDBLOCK_OK once the lock was acquired, even if it is lost by now; DDBLOCK_PENDING if the
- * acquisition is still waiting when the time is over; DDBLOCK_CANCELLED; otherwise what
+ * acquisition is still waiting at the timeout; DDBLOCK_CANCELLED; otherwise what
  * ddblock_acquire returns. */
 DDBLOCK_API ddblock_status ddblock_acquire_wait(ddblock_lock *lock, int64_t timeout_ms,
                                                 ddblock_error *error);
@@ -62,7 +62,7 @@ DDBLOCK_API void ddblock_release_start(ddblock_lock *lock);
  * outcome again and may take longer than this timeout, or with ddblock_release_within.
  *
  * Returns DDBLOCK_OK if all were released; DDBLOCK_FORKED; otherwise the worst outcome. The worst
- * is DDBLOCK_PENDING (a release has no outcome when the time is over), then DDBLOCK_IN_DOUBT or a
+ * is DDBLOCK_PENDING (a release has no outcome at the timeout), then DDBLOCK_IN_DOUBT or a
  * refusal, then DDBLOCK_LOST. The message says how many locks were not released, and gives the
  * cause for one of them. */
 DDBLOCK_API ddblock_status ddblock_client_release_all(ddblock_client *client, int64_t timeout_ms,

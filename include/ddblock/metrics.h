@@ -80,7 +80,7 @@ typedef struct ddblock_metrics {
     uint64_t locks_held;    /* locks that are held now */
     uint64_t locks_waiting; /* acquisitions without an outcome */
     /* The least time that was left of a lease when a heartbeat was answered in the current minute,
-     * or UINT64_MAX if none was. Unlike heartbeat_margin_min_us, this value rises again when
+     * or UINT64_MAX if none was. Unlike heartbeat_margin_min_us, this value increases again when
      * conditions improve. */
     uint64_t heartbeat_margin_us;
     /* The same as heartbeat_margin_us, for the previous minute. */

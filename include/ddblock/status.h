@@ -17,7 +17,7 @@ typedef enum ddblock_class {
     DDBLOCK_CLASS_RETRY, /* a later attempt may succeed */
     DDBLOCK_CLASS_STOP,  /* the lock is not held: stop the work that it guards */
     DDBLOCK_CLASS_FIX,   /* arguments, configuration or table must change first */
-    DDBLOCK_CLASS_BUG,   /* the caller or the library is wrong */
+    DDBLOCK_CLASS_BUG,   /* a bug in the caller or in the library */
 } ddblock_class;
 
 /* Lists every ddblock_status with its name, number, class and usual meaning. Numbers are never
@@ -68,7 +68,7 @@ DDBLOCK_API ddblock_class ddblock_status_class(ddblock_status status);
 typedef struct ddblock_error {
     /* The kind of failure, for programs. */
     ddblock_status status;
-    /* Says to people what is wrong and, if known, what would be right. It never contains a secret,
+    /* A readable description of the failure and, if known, its remedy. It never contains a secret,
      * and text from the table is escaped. */
     char message[508];
 } ddblock_error;

@@ -97,7 +97,7 @@ static inline void ddblock_dynamodb_options_init(ddblock_dynamodb_options *optio
     options->size = sizeof(*options);
 }
 
-/* Opens a DynamoDB table as a store. It sends no request, so it is the first acquisition that
+/* Opens a DynamoDB table as a store. It sends no request, so only the first acquisition
  * reports a missing table or refused credentials.
  *
  * Returns DDBLOCK_OK; DDBLOCK_INVALID; DDBLOCK_NO_CREDENTIALS if only the key id or only the secret
@@ -175,7 +175,9 @@ DDBLOCK_API ddblock_status ddblock_store_open_memory(ddblock_store **ret_store,
 
 /* Closes a store. NULL is allowed. The store is freed once it and all its clients are closed. The
  * last of those calls waits up to five seconds for locks that are still being released (but see
- * ddblock_release_within), and for a credentials function that is running. */
+ * ddblock_release_within), and for a credentials function that is running. Meanwhile it retries
+ * releases that fail, and at the end it logs a warning with the number of locks that it could not
+ * release. */
 DDBLOCK_API void ddblock_store_close(ddblock_store *store);
 
 #ifdef __cplusplus
