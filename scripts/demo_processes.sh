@@ -10,7 +10,9 @@ declare -A pids=() inputs=() outputs=()
 open_sandbox() {
     sandbox=$(realpath "$(mktemp -d)")
     trap close_sandbox EXIT
+    trap 'exit 129' HUP
     trap 'exit 130' INT
+    trap 'exit 143' TERM
     environment=("HOME=$sandbox" "PATH=$sandbox:$1:$PATH" AWS_EC2_METADATA_DISABLED=true
         ${LD_LIBRARY_PATH:+"LD_LIBRARY_PATH=$LD_LIBRARY_PATH"})
 }
@@ -18,8 +20,7 @@ open_sandbox() {
 close_sandbox() {
     local output
     trap '' INT TERM HUP
-    # shellcheck disable=SC2046 # into words
-    kill -KILL $(jobs -p) || true
+    kill -KILL "${pids[@]}" %% || true # The newest job may not be in "pids" yet.
     wait
     for output in "${outputs[@]}"; do # A pipe ends once the children of its process have ended too.
         read -r -d '' -t 5 -u "$output" || true
@@ -72,6 +73,7 @@ next_line() {
 # crash NAME: kills the process. Its children must end too.
 crash() {
     { signal KILL "$1" && ! wait "${pids[$1]}"; } 2>/dev/null || die "$1 had already ended" # hides the shell's "Killed"
+    unset "pids[$1]"
     while next_line "$1"; do :; done
 }
 
@@ -98,6 +100,7 @@ expect_exit() {
         rest+=${rest:+$'\n'}$line
     done
     wait "${pids[$1]}" || status=$?
+    unset "pids[$1]"
     [ "$status" -eq "$2" ] || die "$1 should have exited with status $2, not $status${rest:+: $rest}"
     # shellcheck disable=SC2053 # it is a pattern
     [[ $rest == ${3-} ]] || die "$1 should have printed \"${3-}\", but printed \"$rest\""

@@ -64,17 +64,19 @@ use_hostile_settings() {
     unset no_proxy NO_PROXY
 }
 
-# interrupt_at TEXT OPTION…: once the demo has printed the text, signals its process group as ^C does.
+# interrupt_at TEXT OPTION…: once the demo has printed the text, sends SIGINT to its process group, as ^C does. With
+# SIGNAL, it sends that signal to the script alone.
 interrupt_at() {
     local status=0
-    setsid env --default-signal=INT "${DEMO[@]}" "${@:2}" >log 2>&1 3>&- &
+    setsid env --default-signal=INT,HUP "${DEMO[@]}" "${@:2}" >log 2>&1 3>&- &
     pids+=($!)
     in_time grep -qs "$1" log
     [ -n "$(processes)" ]
-    kill -INT -- "-$!"
+    if [ -n "${SIGNAL-}" ]; then kill "-$SIGNAL" $!; else kill -INT -- "-$!"; fi
+    in_time test ! -e /proc/$!
     wait $! || status=$?
-    cat log
-    [ "$status" -eq 130 ]
+    cat log && rm log
+    [ "$status" -eq $((128 + $(kill -l "${SIGNAL-INT}"))) ]
     nothing_is_left
 }
 
@@ -104,6 +106,13 @@ interrupt_at() {
 
 @test "^C leaves nothing of --table, not even the suspended holder" {
     interrupt_at 'bob | asks' --table
+}
+
+@test "a signal during the wait for a line leaves nothing" {
+    replace examples/example_table 'echo acquired the fail-closed lock; exec sleep 600'
+    for SIGNAL in INT TERM HUP; do
+        interrupt_at 'C | acquired' --table
+    done
 }
 
 @test "a program that prints the right lines but fails, fails the demo" {
