@@ -11,8 +11,8 @@ extern "C" {
 
 /* ------------------------------------------------------------------ locks */
 
-/* Ends a lock whose holder is dead or must stop. A fail-open lock is released, and its tokens keep
- * increasing; a fail-closed one is deleted. This succeeds only if the item is still the one in
+/* Breaks a lock whose holder is dead or must stop. A fail-open lock is released, and its tokens
+ * keep increasing; a fail-closed one is deleted. This succeeds only if the item is still the one in
  * `shown`, so a heartbeat in between prevents it. A live holder learns of the loss at its next
  * heartbeat, or, if fail-closed, at its release; until then two clients may believe that they hold
  * the lock.
@@ -23,11 +23,11 @@ extern "C" {
 DDBLOCK_API ddblock_status ddblock_break(ddblock_store *store, const ddblock_id *id,
                                          const ddblock_info *shown, ddblock_error *error);
 
-/* Makes the next fencing token of a free lock higher than a number, 1 … 2^53 - 2. Use it after a
- * table or an item was deleted or restored from a backup: the tokens have fallen, and resources
- * that remember higher ones refuse every holder. The item then looks like a lock that was released
- * with that token, so the npm package continues from it, too. Do not use it for a fail-closed lock,
- * which any item would block. A lock whose pause has ended is free.
+/* Makes the next fencing token of a free lock higher than `above`, 1 … 2^53 - 2. Use it after a
+ * table or an item was deleted or restored from a backup: the tokens have gone backwards, and
+ * resources that remember higher ones refuse every holder. The item then looks like a lock that was
+ * released with that token, so the npm package continues from it, too. Do not use it for a
+ * fail-closed lock, which any item would block. A lock whose pause has ended is free.
  *
  * Returns DDBLOCK_OK, even if the token is already that high; DDBLOCK_NOT_ACQUIRED if the lock is
  * held, because its holder would write the old token back; DDBLOCK_WRONG_KIND if it is a
@@ -48,14 +48,14 @@ typedef struct ddblock_table_options {
     size_t size; /* The size of this struct. Its _init function sets it. */
     /* The type of the partition key. The default is DDBLOCK_KEY_STRING. */
     ddblock_key_type partition_type;
-    /* The type of the sort key. Give it if and only if the store's options name a sort key. */
+    /* The type of the sort key. Set it if and only if the store's options name a sort key. */
     ddblock_key_type sort_type;
     /* How long to wait until the table is active. The default is 5 minutes. */
     int64_t timeout_ms;
     /* With this flag, the table cannot be deleted until its protection is turned off. */
     int deletion_protection;
     /* With this flag, DynamoDB keeps continuous backups. But never restore locks from a backup:
-     * tokens would be given out twice. */
+     * tokens would be issued twice. */
     int point_in_time_recovery;
     /* Up to 50 tags, for example for cost allocation. */
     const ddblock_tag *tags;
@@ -68,8 +68,8 @@ typedef struct ddblock_table_options {
     /* With this flag, an existing table with these keys is accepted. Its tags and deletion
      * protection stay as they are, and a warning is logged if they may not be as requested. */
     int64_t if_not_exists;
-    /* With this flag, TTL is turned on, so that DynamoDB deletes locks once their forget_ms is
-     * over. */
+    /* With this flag, TTL is turned on, so that DynamoDB deletes locks once their forget_ms has
+     * elapsed. */
     int64_t forget;
 } ddblock_table_options;
 
@@ -86,10 +86,10 @@ static inline void ddblock_table_options_init(ddblock_table_options *options)
  * active. The parameter `table` may be NULL, for the default settings.
  *
  * Returns DDBLOCK_OK; DDBLOCK_INVALID (also if the table exists and if_not_exists is off);
- * DDBLOCK_WRONG_SCHEMA if it exists with other keys; or what ddblock_show returns. Here
+ * DDBLOCK_WRONG_SCHEMA if it exists with different keys; or what ddblock_show returns. Here
  * DDBLOCK_PENDING means that the timeout has expired, and the table is not active, or its TTL or
- * point-in-time recovery is not on yet. A failure says what is left to do; calling again with
- * if_not_exists does it. */
+ * point-in-time recovery is not on yet. The error message says what is left to do; calling again
+ * with if_not_exists does it. */
 DDBLOCK_API ddblock_status ddblock_table_create(const ddblock_dynamodb_options *options,
                                                 const ddblock_table_options *table,
                                                 ddblock_error *error);
@@ -124,16 +124,16 @@ typedef struct ddblock_finding {
     ddblock_status status;
     /* One word for what was checked, such as "credentials", "clock" or "keys". */
     const char *topic;
-    /* What was found and, if it is not good, what to do. It contains no secrets, and text from
-     * outside is escaped. */
+    /* What was found and, if it is not good, what to do. It contains no secrets, and untrusted text
+     * is escaped. */
     const char *message;
 } ddblock_finding;
 
-/* Receives findings one after the other, on the caller's thread. */
+/* Receives findings one at a time, on the caller's thread. */
 typedef void (*ddblock_finding_function)(void *user, const ddblock_finding *finding);
 
 /* Examines everything that locks in a DynamoDB table depend on: credentials, endpoint, clock, the
- * table's keys, billing, TTL and replicas, and the permissions. It writes nothing, and tries each
+ * table's keys, billing, TTL and replicas, and the permissions. It writes nothing, and tests each
  * permission with a request that cannot change anything. It stops when a failure makes the
  * remaining checks impossible.
  *

@@ -11,13 +11,13 @@ extern "C" {
 
 /* ------------------------------------------------------------------ one lock */
 
-/* Starts to acquire a lock and returns at once. The outcome comes from ddblock_acquire_wait, or as
- * the event DDBLOCK_EVENT_ACQUIRED or NOT_ACQUIRED. Pass the handle to ddblock_release in any case;
+/* Starts acquiring a lock and returns at once. The outcome comes from ddblock_acquire_wait, or as
+ * the event DDBLOCK_EVENT_ACQUIRED or NOT_ACQUIRED. Always pass the handle to ddblock_release;
  * this cancels an acquisition that is still waiting.
  *
  * Acquisitions of one lock by one client are served in order, and only the first of them talks to
  * the store. If the others have no wait_ms, each waits for as long as the attempts that retry_count
- * allows would have taken. A store that has held a lock for some time lets waiters of other
+ * allows would have taken. A store that has held a lock for some time lets waiters in other
  * processes go first, so its next acquisition may start up to one and a quarter poll periods later,
  * or up to four periods later if the lock was held for a long time.
  *
@@ -29,9 +29,9 @@ DDBLOCK_API ddblock_status ddblock_acquire_start(ddblock_client *client, const d
 /* Waits up to timeout_ms for an acquisition that was started. The timeout may be 0 or
  * DDBLOCK_FOREVER.
  *
- * Returns DDBLOCK_OK once the lock was acquired, even if it is lost by now; DDBLOCK_PENDING if the
- * acquisition is still waiting at the timeout; DDBLOCK_CANCELLED; otherwise what
- * ddblock_acquire returns. */
+ * Returns DDBLOCK_OK once the lock has been acquired, even if it has since been lost;
+ * DDBLOCK_PENDING if the acquisition is still waiting at the timeout; DDBLOCK_CANCELLED; otherwise
+ * what ddblock_acquire returns. */
 DDBLOCK_API ddblock_status ddblock_acquire_wait(ddblock_lock *lock, int64_t timeout_ms,
                                                 ddblock_error *error);
 
@@ -52,8 +52,8 @@ DDBLOCK_API int ddblock_lock_fd(ddblock_lock *lock);
 /* Makes the descriptor of ddblock_lock_fd unreadable until the next change. */
 DDBLOCK_API void ddblock_lock_fd_clear(ddblock_lock *lock);
 
-/* Starts to release a lock, or cancels its acquisition, and returns at once. The lock is not held
- * from now on. ddblock_release must follow; after the event DDBLOCK_EVENT_RELEASED or NOT_ACQUIRED
+/* Starts releasing a lock, or cancels its acquisition, and returns at once. The lock is then no
+ * longer held. ddblock_release must follow; after the event DDBLOCK_EVENT_RELEASED or NOT_ACQUIRED
  * it does not wait. NULL is allowed. */
 DDBLOCK_API void ddblock_release_start(ddblock_lock *lock);
 
@@ -62,7 +62,7 @@ DDBLOCK_API void ddblock_release_start(ddblock_lock *lock);
  * outcome again and may take longer than this timeout, or with ddblock_release_within.
  *
  * Returns DDBLOCK_OK if all were released; DDBLOCK_FORKED; otherwise the worst outcome. The worst
- * is DDBLOCK_PENDING (a release has no outcome at the timeout), then DDBLOCK_IN_DOUBT or a
+ * is DDBLOCK_PENDING (a release has not completed by the timeout), then DDBLOCK_IN_DOUBT or a
  * refusal, then DDBLOCK_LOST. The message says how many locks were not released, and gives the
  * cause for one of them. */
 DDBLOCK_API ddblock_status ddblock_client_release_all(ddblock_client *client, int64_t timeout_ms,
@@ -80,7 +80,7 @@ DDBLOCK_API int ddblock_id_compare(const ddblock_id *a, const ddblock_id *b);
  * no events until it is closed. */
 typedef struct ddblock_group ddblock_group;
 
-/* Starts to acquire several locks, and returns at once. The ids and options are as for
+/* Starts acquiring several locks, and returns at once. The ids and options are as for
  * ddblock_acquire_all, except that the options of a job are allowed if `count` is 1.
  *
  * Wait with ddblock_group_wait, and then call ddblock_group_close: with an array of `count` handles
@@ -97,7 +97,7 @@ DDBLOCK_API ddblock_status ddblock_group_start(ddblock_client *client, const ddb
  * program can report its progress lock by lock. Call this function again when ddblock_group_fd is
  * readable.
  *
- * Returns DDBLOCK_OK once all were acquired; DDBLOCK_PENDING if one is still being waited for;
+ * Returns DDBLOCK_OK once all have been acquired; DDBLOCK_PENDING if one is still being waited for;
  * otherwise the same as ddblock_acquire_all, but without the lock's name in the message. After
  * DDBLOCK_UNAVAILABLE or DDBLOCK_THROTTLED, another call tries the failed lock again. The locks
  * that were acquired stay held until the group is closed. */
@@ -109,7 +109,7 @@ DDBLOCK_API ddblock_status ddblock_group_wait(ddblock_group *group, int64_t time
  * unreadable again. It belongs to the group: poll it, never read or close it. */
 DDBLOCK_API int ddblock_group_fd(ddblock_group *group);
 
-/* Returns the lock that is waited for or, after a failure, the one that failed or was lost.
+/* Returns the lock being waited for or, after a failure, the one that failed or was lost.
  * *ret_index receives its index in `ids`, unless ret_index is NULL. The
  * handle belongs to the group: use it for ddblock_lock_fd, ddblock_lock_holder and the like. If its
  * acquisition has failed, the next ddblock_group_wait may free it. */
@@ -124,16 +124,16 @@ DDBLOCK_API void ddblock_group_close(ddblock_group *group, ddblock_lock **ret_lo
 
 /* ------------------------------------------------------------------ events
  *
- * The program fetches events; the library never calls back. A client has the events of all its
+ * The program fetches events; the library never calls back. A client queues the events for all its
  * locks. The events of one lock come in this order: ACQUIRED; any number of AT_RISK, LAPSED and
  * RENEWED; LOST, if the lock is lost; and RELEASED. A failed acquisition has only NOT_ACQUIRED. Of
  * AT_RISK, LAPSED and RENEWED, only the latest is kept, and LOST replaces LAPSED. No other event is
  * lost, however late it is fetched, but there are none for a handle after ddblock_release. The
  * results of blocking calls (ddblock_acquire, ddblock_lock_adopt, ddblock_release) cause no events.
  *
- * If one thread takes events and another starts acquisitions, an event may arrive before
+ * If one thread fetches events and another starts acquisitions, an event may arrive before
  * ddblock_acquire_start has returned: use the handle in the event. Free handles on the thread that
- * takes the events, or an event may have a handle that is already freed. */
+ * fetches the events, or an event may refer to a handle that has already been freed. */
 
 /* What has happened to a lock. */
 typedef enum ddblock_event_kind {
@@ -146,7 +146,7 @@ typedef enum ddblock_event_kind {
     DDBLOCK_EVENT_LAPSED = 7,       /* The lock is not held for now. RENEWED or LOST follows. */
 } ddblock_event_kind;
 
-/* A change of one of a client's locks. */
+/* A change to one of a client's locks. */
 typedef struct ddblock_event {
     ddblock_event_kind kind; /* What has happened. */
     /* For NOT_ACQUIRED and RELEASED, this is the outcome. Otherwise it is DDBLOCK_OK or
@@ -160,7 +160,7 @@ typedef struct ddblock_event {
  * available. The descriptor belongs to the client: poll it, but never read or close it. */
 DDBLOCK_API int ddblock_client_event_fd(ddblock_client *client);
 
-/* Takes the next event. Only one thread at a time should do this.
+/* Fetches the next event. Only one thread at a time should do this.
  *
  * Returns DDBLOCK_OK; DDBLOCK_FORKED. Here DDBLOCK_PENDING means that there is no event. */
 DDBLOCK_API ddblock_status ddblock_client_next_event(ddblock_client *client,

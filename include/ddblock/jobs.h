@@ -5,10 +5,10 @@
  * item records when and where it started and how it ended, without additional requests. A run has
  * succeeded if it ends with ddblock_release_done, and has failed after any other release.
  *
- * Outcomes are information only: no lock depends on them. Times come from the wall clocks of the
- * machines that ran the job. If a run's lock was passed on with ddblock_lock_export, its due time
- * is recorded as its start. The npm package removes all outcomes, and the record of what is done,
- * when it acquires the lock. */
+ * Outcomes are purely informational: no lock depends on them. Times come from the wall clocks of
+ * the machines that ran the job. If a run's lock was passed on with ddblock_lock_export, its due
+ * time is recorded as its start. The npm package removes all outcomes, and the record of what is
+ * done, when it acquires the lock. */
 #ifndef DDBLOCK_JOBS_H
 #define DDBLOCK_JOBS_H
 
@@ -62,10 +62,10 @@ typedef struct ddblock_run {
     char host[64];
 } ddblock_run;
 
-/* The most runs that a ddblock_job records. */
+/* The maximum number of runs that a ddblock_job records. */
 #define DDBLOCK_JOB_RUNS 6
 
-/* The last runs of a job, and when it is overdue. */
+/* The most recent runs of a job, and when it is overdue. */
 typedef struct ddblock_job {
     /* The job's period, or its last gap_after_ms. It is 0 if none was recorded. */
     int64_t period_ms;
@@ -74,7 +74,7 @@ typedef struct ddblock_job {
     /* When the oldest run in the array below started. */
     int64_t first_unix_ms;
     /* When the job becomes overdue. This is 1.25 periods after its last success, or after its first
-     * start if it has never succeeded. There are these exceptions:
+     * start if it has never succeeded. The exceptions are:
      *  - With gap_after_ms, it is the first due time after the last success, plus the duration of
      *    the longest successful run, plus a quarter of the gap before that due time.
      *  - A run with DDBLOCK_RESULT_SKIPPED makes the job overdue at once.
@@ -93,7 +93,7 @@ typedef struct ddblock_job {
 
 /* Sets the result that is recorded for a job's run when the lock is released: FAILED, TIMED_OUT,
  * STOPPED, LOST or SKIPPED, and an exit status, or -1 for none. ddblock_release_done records
- * SUCCEEDED instead, with this exit status. Does nothing for a lock that is not a job's.
+ * SUCCEEDED instead, with this exit status. Does nothing for a lock that does not belong to a job.
  *
  * Returns DDBLOCK_OK, DDBLOCK_INVALID or DDBLOCK_FORKED. */
 DDBLOCK_API ddblock_status ddblock_lock_set_result(ddblock_lock *lock, ddblock_result result,

@@ -1,8 +1,8 @@
 /* metrics.h - the metrics of a store. Programs include ddblock.h, which has the general rules.
  *
- * The metrics count what has happened in a store and all its clients since it was opened, and what
- * is true now. Each number is consistent by itself, but two numbers may be read at slightly
- * different times. */
+ * The metrics count what has happened in a store and all its clients since it was opened, and
+ * report its current state. Each number is consistent by itself, but two numbers may be read at
+ * slightly different times. */
 #ifndef DDBLOCK_METRICS_H
 #define DDBLOCK_METRICS_H
 
@@ -15,14 +15,14 @@ extern "C" {
 /* The number of buckets in a ddblock_histogram. */
 #define DDBLOCK_HISTOGRAM_BUCKETS 32
 
-/* The bound of the first bucket of a ddblock_histogram, in microseconds. */
+/* The upper bound of the first bucket of a ddblock_histogram, in microseconds. */
 #define DDBLOCK_HISTOGRAM_FIRST_US ((uint64_t)64)
 
 /* How long something took. */
 typedef struct ddblock_histogram {
-    /* The first bucket counts durations up to DDBLOCK_HISTOGRAM_FIRST_US microseconds. The bound of
-     * each further bucket is twice that of the one before, and the last bucket counts everything
-     * longer. */
+    /* The first bucket counts durations up to DDBLOCK_HISTOGRAM_FIRST_US microseconds. The upper
+     * bound of each further bucket is twice that of the one before, and the last bucket counts
+     * everything longer. */
     uint64_t buckets[DDBLOCK_HISTOGRAM_BUCKETS];
     uint64_t sum_us; /* the sum of all durations */
 } ddblock_histogram;
@@ -66,11 +66,11 @@ typedef struct ddblock_metrics {
     uint64_t requests_retried;     /* requests sent because the previous one got no reply */
     uint64_t requests_unsent;      /* not sent, for lack of a connection or of memory */
     uint64_t write_units;          /* an estimate of the capacity that DynamoDB counts, for items up
-                                      to 1 KB: a unit for each write, also one that was refused */
+                                      to 1 KB: a unit for each write, even one that was refused */
     uint64_t read_half_units;      /* read capacity in half units: 1 for each read, or 2 if it is
                                       strongly consistent; lists are not counted */
 
-    /* The least time that was left of a lease when a heartbeat was answered, or UINT64_MAX if no
+    /* The minimum time left on the lease when a heartbeat was answered, or UINT64_MAX if no
      * heartbeat has been answered yet. */
     uint64_t heartbeat_margin_min_us;
     ddblock_histogram wait;      /* from the start of an acquisition until its success */
@@ -78,8 +78,8 @@ typedef struct ddblock_metrics {
     ddblock_histogram heartbeat; /* a heartbeat's round trip, with any wait for a connection */
 
     uint64_t locks_held;    /* locks that are held now */
-    uint64_t locks_waiting; /* acquisitions without an outcome */
-    /* The least time that was left of a lease when a heartbeat was answered in the current minute,
+    uint64_t locks_waiting; /* acquisitions still in progress */
+    /* The minimum time left on the lease when a heartbeat was answered in the current minute,
      * or UINT64_MAX if none was. Unlike heartbeat_margin_min_us, this value increases again when
      * conditions improve. */
     uint64_t heartbeat_margin_us;
@@ -90,11 +90,11 @@ typedef struct ddblock_metrics {
     uint64_t requests_failed_unavailable;    /* the store was unreachable or failed */
     uint64_t requests_failed_no_credentials; /* no credentials were available */
     uint64_t requests_failed_denied;         /* the credentials were refused */
-    uint64_t requests_failed_no_table;       /* the table is missing, or has other keys */
+    uint64_t requests_failed_no_table;       /* the table is missing, or has different keys */
     uint64_t requests_failed_other;          /* any other cause */
 
     uint64_t acquisitions_done; /* acquisitions that ended with DDBLOCK_DONE */
-    /* The fail-closed locks that the store is still deleting, because a request without a reply may
+    /* The fail-closed locks that the store is still deleting, because an unanswered request may
      * have left them behind. Closing the store ends that. The text format omits this value. */
     uint64_t locks_sweeping;
     uint64_t reserved[19]; /* space for later versions */
@@ -107,8 +107,8 @@ DDBLOCK_API ddblock_status ddblock_store_metrics(ddblock_store *store,
                                                  ddblock_metrics *ret_metrics);
 
 /* Writes metrics in Prometheus' text format (text/plain; version=0.0.4), with durations in seconds
- * and names that begin with ddblock_. The text ends with NUL, and is cut off if the buffer is too
- * small. `buffer` may be NULL if `size` is 0.
+ * and names that begin with ddblock_. The text is NUL-terminated, and is truncated if the buffer is
+ * too small. `buffer` may be NULL if `size` is 0.
  *
  * Returns the size that the whole text needs, including the NUL. */
 DDBLOCK_API size_t ddblock_metrics_prometheus(const ddblock_metrics *metrics, char *buffer,

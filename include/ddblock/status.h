@@ -44,10 +44,10 @@ typedef enum ddblock_class {
     X(DONE, 18, STOP, "this run is already done")                                                  \
     X(CROWDED, 19, RETRY, "too many processes are waiting in the lock file")
 
-/* The result of a call. ddblock_status_class tells what a caller can do about it.
+/* The result of a call. ddblock_status_class tells the caller what to do about it.
  *
- * Some functions use DDBLOCK_NOT_ACQUIRED, DDBLOCK_PENDING and DDBLOCK_LOST in a wider sense, which
- * their descriptions give. */
+ * Some functions use DDBLOCK_NOT_ACQUIRED, DDBLOCK_PENDING and DDBLOCK_LOST in a wider sense, as
+ * their descriptions explain. */
 typedef enum ddblock_status {
 #define DDBLOCK_STATUS_ENUM(name, number, class_, text) DDBLOCK_##name = number,
     DDBLOCK_STATUS_MAP(DDBLOCK_STATUS_ENUM)
@@ -82,13 +82,13 @@ typedef enum ddblock_log_level {
 } ddblock_log_level;
 
 /* Receives log lines, on threads of the store or of the caller. Several threads may call it at
- * once. It must return soon and call no function of this library. It may run inside a call that
+ * once. It must return quickly, and must not call into this library. It may run inside a call that
  * waits, so it must not take a mutex that the program holds during such a call. The message is
  * valid only until the function returns. */
 typedef void (*ddblock_log_function)(void *user, ddblock_log_level level, const char *message);
 
-/* The name that messages use for an option or a function in a binding's language. Each string has
- * up to 63 bytes. */
+/* The name that messages use for an option or a function in a binding's language. Each string can
+ * be up to 63 bytes long. */
 typedef struct ddblock_word {
     /* The name in C: a field of an options struct, such as "partition_key", or one of the functions
      * "ddblock_lock_touch", "ddblock_raise_token" and "ddblock_table_create". */

@@ -13,7 +13,7 @@
 extern "C" {
 #endif
 
-/* Where the locks are: a DynamoDB table, or a file on this machine. A store owns a thread
+/* Where the locks are kept: a DynamoDB table, or a file on this machine. A store owns a thread
  * that sends the heartbeats, whatever the program is doing. See ddblock_store_open_dynamodb,
  * ddblock_store_open_file and ddblock_store_close. */
 typedef struct ddblock_store ddblock_store;
@@ -29,14 +29,14 @@ typedef struct ddblock_credentials {
 } ddblock_credentials;
 
 /* Provides credentials. The library calls it when a store is opened, and again before the
- * credentials expire or when AWS refuses them. It runs on a thread of the library, never on the one
- * that sends heartbeats, and never twice at once for one store. It may wait for the
+ * credentials expire or when AWS refuses them. It runs on a library thread, never on the one
+ * that sends heartbeats, and never concurrently for one store. It may wait for the
  * network, but ddblock_store_close may then wait for it.
  *
  * The strings in ret_credentials still belong to the program and must stay unchanged until the next
  * call or until the store is closed. The library copies them, and wipes its copies. On failure the
  * function returns DDBLOCK_NO_CREDENTIALS, or DDBLOCK_UNAVAILABLE if a later call may succeed, and
- * writes a sentence without secrets into `error->message`. It must not open or close a store. */
+ * writes a message without secrets into `error->message`. It must not open or close a store. */
 typedef ddblock_status (*ddblock_credentials_function)(void *user,
                                                        ddblock_credentials *ret_credentials,
                                                        ddblock_error *error);
@@ -52,13 +52,13 @@ typedef struct ddblock_dynamodb_options {
     const char *sort_key;
     /* The AWS region. By default it comes from AWS_REGION or another source in docs/aws.md. */
     const char *region;
-    /* The URL of DynamoDB. By default it comes from AWS_ENDPOINT_URL_DYNAMODB or another source in
-     * docs/aws.md, or from the region. */
+    /* The DynamoDB endpoint URL. By default it comes from AWS_ENDPOINT_URL_DYNAMODB or another
+     * source in docs/aws.md, or from the region. */
     const char *endpoint;
-    /* The key id of fixed credentials. By default, credentials come from the sources in
+    /* The access key id, for static credentials. By default, credentials come from the sources in
      * docs/aws.md. */
     const char *access_key_id;
-    /* The secret of fixed credentials. Give it if and only if you give access_key_id. */
+    /* The secret access key. Set it if and only if you set access_key_id. */
     const char *secret_access_key;
     /* The session token that goes with access_key_id. By default there is none. */
     const char *session_token;
@@ -81,12 +81,12 @@ typedef struct ddblock_dynamodb_options {
      * stay valid until the store is freed; see ddblock_store_close. */
     void *credentials_user;
     /* For bindings: certificates of the language's runtime that are trusted in addition to the
-     * system's, as a PEM text of up to 4 MiB. A named CA file replaces them too. */
+     * system's, as up to 4 MiB of PEM text. A named CA file replaces them too. */
     const char *ca_extra;
     /* For bindings: like ca_extra, but trusted only if the system has no certificates. */
     const char *ca_fallback;
-    /* For bindings that reopen a store: "NAME=value" strings, ended by NULL, from which HOME and
-     * the AWS_ variables are read. The default is the environment of the process. */
+    /* For bindings that reopen a store: "NAME=value" strings, terminated by NULL, from which HOME
+     * and the AWS_ variables are read. The default is the environment of the process. */
     const char *const *environment;
 } ddblock_dynamodb_options;
 
@@ -157,17 +157,16 @@ DDBLOCK_API ddblock_status ddblock_store_open_file(const ddblock_file_options *o
 
 /* Returns the descriptor that keeps the store's locks alive (DDBLOCK_LIFE_COMMAND): they stay held
  * while any process has it open. Clear FD_CLOEXEC to let a child inherit it; the child may have it
- * under any number. The descriptor belongs to the store and is closed with it. A release frees the
- * lock in any case.
+ * under any number. The descriptor belongs to the store and is closed with it. A release always
+ * frees the lock.
  *
  * Returns -1 if there is none: for a table, without DDBLOCK_LIFE_COMMAND, or if the file PATH-life
- * cannot be created. It also returns -1 if, before the first call of this function, a lock could
+ * cannot be created. It also returns -1 if, before the first call to this function, a lock could
  * not be registered in that file. So call it after acquiring the locks. After -1, the store's locks
  * stay held only for as long as their leases. */
 DDBLOCK_API int ddblock_store_life_fd(const ddblock_store *store);
 
-/* Opens a new store in the memory of this process, for the tests of programs that use
- * locks.
+/* Opens a new in-memory store, private to this process, for testing programs that use locks.
  *
  * Returns DDBLOCK_OK, DDBLOCK_UNAVAILABLE or DDBLOCK_NO_MEMORY. */
 DDBLOCK_API ddblock_status ddblock_store_open_memory(ddblock_store **ret_store,

@@ -14,21 +14,21 @@ extern "C" {
 /* The buffer size for ddblock_lock_export, including the NUL. */
 #define DDBLOCK_EXPORT_SIZE 1024
 
-/* Transfers a held lock without releasing it: writes a text for ddblock_lock_adopt, and frees the
+/* Transfers a held lock without releasing it: writes a string for ddblock_lock_adopt, and frees the
  * handle. Any process on this machine can adopt the lock, including this one. Nobody sends
  * heartbeats in between, so a fail-open lock is lost if its lease ends first. `size` must be at
  * least DDBLOCK_EXPORT_SIZE.
  *
- * Anyone who reads the text can release the lock. Keep it from others, and wipe it after use
- * (explicit_bzero). It may be adopted once.
+ * Anyone who reads the string can release the lock. Keep it secret, and wipe it after use
+ * (explicit_bzero). It may be adopted only once.
  *
  * Returns DDBLOCK_OK; DDBLOCK_LOST if the lock was lost or never acquired; DDBLOCK_INVALID, also
- * for an exclusive lock; DDBLOCK_UNAVAILABLE if the system gives no boot id; DDBLOCK_FORKED. After
- * an error the handle is not freed. */
+ * for an exclusive lock; DDBLOCK_UNAVAILABLE if the system provides no boot id; DDBLOCK_FORKED.
+ * After an error the handle is not freed. */
 DDBLOCK_API ddblock_status ddblock_lock_export(ddblock_lock *lock, char *ret_text, size_t size,
                                                ddblock_error *error);
 
-/* Stops the heartbeats without a release, and frees the handle: for a program that ends while the
+/* Stops the heartbeats without a release, and frees the handle: for a program that exits while the
  * guarded work may still be running. A fail-open lock stays busy until its lease ends, and a
  * fail-closed one until it is broken.
  *
@@ -41,9 +41,10 @@ DDBLOCK_API ddblock_status ddblock_lock_let_expire(ddblock_lock *lock, ddblock_e
  * heartbeat or the release reports it. The client must have the same kind and lease as the
  * exporting one, and use the same table or file.
  *
- * Returns DDBLOCK_OK; DDBLOCK_LOST if a fail-open lock's lease is over, as it is after a reboot or
- * in another time namespace (a fail-closed lock has no lease); DDBLOCK_INVALID if the text is
- * damaged or the client differs from that of the export; DDBLOCK_FORKED, DDBLOCK_NO_MEMORY. */
+ * Returns DDBLOCK_OK; DDBLOCK_LOST if a fail-open lock's lease has expired, which is always the
+ * case after a reboot or in another time namespace (a fail-closed lock has no lease);
+ * DDBLOCK_INVALID if the text is damaged or the client differs from the exporting one;
+ * DDBLOCK_FORKED, DDBLOCK_NO_MEMORY. */
 DDBLOCK_API ddblock_status ddblock_lock_adopt(ddblock_client *client, const ddblock_id *id,
                                               const char *text, ddblock_lock **ret_lock,
                                               ddblock_error *error);
@@ -64,20 +65,20 @@ DDBLOCK_API ddblock_status ddblock_lock_adopt(ddblock_client *client, const ddbl
 #define DDBLOCK_SIGHTING_SIZE 320
 
 /* Writes what this store remembers of a lock, as a line of text: the holder that its last failed
- * acquisition has seen, and how long the store itself has held the lock. It also knows a holder
+ * acquisition has seen, and how long the store itself has held the lock. It also reports a holder
  * that looks dead while an acquisition is still waiting for it. `size` must be at least
- * DDBLOCK_SIGHTING_SIZE. Keep the text from others: it names the version of the item, and anyone
+ * DDBLOCK_SIGHTING_SIZE. Keep the text secret: it identifies the version of the item, and anyone
  * who can write to the table could release the lock with it.
  *
- * Returns DDBLOCK_OK; DDBLOCK_UNAVAILABLE if the system gives no boot id; DDBLOCK_INVALID,
+ * Returns DDBLOCK_OK; DDBLOCK_UNAVAILABLE if the system provides no boot id; DDBLOCK_INVALID,
  * DDBLOCK_FORKED, DDBLOCK_NO_MEMORY. Here DDBLOCK_PENDING means that the store remembers nothing of
  * this lock. */
 DDBLOCK_API ddblock_status ddblock_sighting_export(ddblock_store *store, const ddblock_id *id,
                                                    char *ret_text, size_t size,
                                                    ddblock_error *error);
 
-/* Reads a text that another process on this machine has exported for the same lock. A rejected text
- * is ignored, so the next acquisition is safe even if this function fails.
+/* Reads a sighting that another process on this machine has exported for the same lock. A rejected
+ * sighting is ignored, so the next acquisition is safe even if this function fails.
  *
  * Returns DDBLOCK_OK; DDBLOCK_INVALID if the text is damaged; DDBLOCK_FORKED, DDBLOCK_NO_MEMORY.
  * Here DDBLOCK_LOST means that the text is from before a reboot, from another machine or from
