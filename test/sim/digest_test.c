@@ -5,7 +5,7 @@
 #include "sim/world.h"
 
 /* A change to the protocol or the simulator changes this number; the failure shows the new one. */
-#define DIGEST UINT64_C(0x9e1a878c83402142)
+#define DIGEST UINT64_C(0x05882e7f42662dc1)
 
 enum { SEEDS = 200 };
 

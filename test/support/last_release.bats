@@ -7,10 +7,10 @@ bats_require_minimum_version 1.5.0
 setup() {
     local root=$BATS_TEST_DIRNAME/../..
     cd "$BATS_TEST_TMPDIR"
-    mkdir -p test/{cli,last_release} bindings/{node,python}/test build/{cli,bindings/{node,python}}
+    mkdir -p docs test/{cli,last_release} bindings/{node,python}/test build/{cli,bindings/{node,python}}
     ln -s "$root/build/venv" build/
     cp "$root/test/last_release/suite.py" test/last_release/
-    touch pyproject.toml test/last_release/may_fail
+    touch docs/README.md pyproject.toml test/last_release/may_fail
     echo 'NUMBER = 1' >bindings/python/ddblock.py
     echo 'NUMBER = 2' >build/bindings/python/ddblock.py
     echo 'module.exports = 2' >build/bindings/node/index.js
@@ -29,7 +29,7 @@ END
 }
 
 commit() {
-    git add test bindings pyproject.toml
+    git add docs test bindings pyproject.toml
     git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm release
 }
 
