@@ -34,11 +34,12 @@ teardown() {
 }
 
 # start_job SCRIPT: runs it under the lock, below 500 other processes. It writes to the file log.
+# Without "exit", bash would exec a final setsid, which forks if it leads a group (setsid(1)).
 start_job() {
     unshare --pid --fork --mount-proc --kill-child sh -c '
         sh next_pid 20000; . ./idle; sh next_pid 10000; "$@"; echo $? >status; wait' \
         sh "$DDBLOCK" run "${PLACE[@]}" --lease 5s "$LOCK" -- \
-        sh -c "exec >>log; flock 1; $1" 2>err 3>&- &
+        sh -c "exec >>log; flock 1; $1; exit" 2>err 3>&- &
     holder_pid=$!
     wait_until test -s log
     pid=$(pgrep -P "$(pgrep -P "$holder_pid")" -x ddblock)
