@@ -8,6 +8,7 @@
 #include <stddef.h>
 
 #include "base/time.h"
+#include "inspect/holder.h"
 #include "options/location.h"
 
 /* How often the line that shows the holder is updated. */
@@ -25,6 +26,7 @@ struct waiting {
     bool holder_seen;
     ddblock_info holder; /* as last seen */
     struct instant holder_since;
+    char announced[HOLDER_TEXT_SIZE]; /* the last holder whose name did not fit on the line */
     struct instant started;
 };
 
