@@ -198,7 +198,7 @@ static ddblock_status refuse_count(const char *flag, const char *text, size_t co
     } else if (count > CRON_FIELDS && ends_with_zone(text)) {
         advice = ". Name the time zone first: '" ZONE_PREFIX "Europe/Berlin 0 3 * * *'";
     } else if (count > CRON_FIELDS &&
-               (strchr(text, '?') != NULL || strstr(text, "cron(") != NULL)) {
+               (strstr(text, " ?") != NULL || strstr(text, "cron(") != NULL)) {
         /* EventBridge User Guide, "Cron expressions": one day field must be "?", and the days of
          * the week are "1-7 or SUN-SAT". */
         advice = ". Leave out seconds, years and cron(), and write weekdays as names (mon-fri): "

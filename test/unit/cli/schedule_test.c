@@ -247,6 +247,7 @@ TEST_WITH(a_refusal_names_its_cause, in_utc, NULL)
     expect_refused("cron(0 7 ? * 2 *)", "1 is Sunday in EventBridge and Quartz, but Monday here");
     expect_refused("cron(0 7 * * 2 *)", "write weekdays as names");
     expect_refused("0 0 7 ? * 2-6", "write weekdays as names");
+    expect_refused("0 3 * * 1 curl x?y", "the user and the command");
     expect_refused("0 3 * * mon, fri", "without spaces");
     expect_refused("0 3 * * 1 - 5", "without spaces");
     expect_refused("0 3 * * * CRON_TZ=UTC", "the time zone comes first");
