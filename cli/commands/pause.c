@@ -47,7 +47,7 @@ const struct option pause_option_table[] = {
      OPTION_NUMBER(struct pause, limit, 1, DDBLOCK_LIMIT_MAX)},
     {"forget", "DURATION",
      "needed if the lock's users have --forget, so that\n"
-     "tokens keep rising",
+     "tokens keep increasing",
      OPTION_DURATION(struct pause, options.client.forget_ms), FORGET_BOUNDS},
     OPTIONS_END,
 };
