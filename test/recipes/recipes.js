@@ -60,7 +60,11 @@ const COMMAND_RECIPES = {
     "report-service": { build: command("examples/systemd/report.service", "--service"), leaseMs: 15000, events: ["kill"] },
     "self-locking": { build: () => script(`${block("docs/scripts.md", "LOCKED")}work`), events: ["kill", "term-holding"] },
     "no-wait": { build: command("man/ddblock.1", "--no-wait"), isStartedAgain: true, events: ["kill"] },
-    "no-wait-file": { build: command("docs/jobs.md", "--file"), isStartedAgain: true, usesFile: true },
+    /* Below a shell, work outlives a killed ddblock and keeps its lock in a file. Ours would never end. */
+    "no-wait-file": {
+        build: () => script(edit(command("docs/jobs.md", "--file")().files.start, ["./report", "exec ./report"])),
+        isStartedAgain: true, usesFile: true
+    },
     file: { build: command("man/ddblock.1", "--file"), usesFile: true },
     fair: { build: command("docs/sharing.md", "--fair") },
     exclusive: { build: command("docs/sharing.md", "--exclusive") },

@@ -82,6 +82,7 @@ def serve(start: Callable[..., Program], servers: list[Program], tmp_path: Path)
                 command = ["-c", UWSGI, *options, *common.split(), "--need-app", *UWSGI_HOOKS]
             servers.append(start(sys.executable, *command, pass_fds=[fd]))
         eventually(lambda: len(ready.read_text()) > workers or servers[-1].poll() is not None)
+        assert servers[-1].poll() is None, servers[-1].communicate(timeout=PATIENCE)[1]
 
         def get(_: int) -> str:
             with urllib.request.urlopen(url, timeout=PATIENCE) as response:
