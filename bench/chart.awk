@@ -78,7 +78,7 @@ END {
     height = top + MARGIN + 6
     printf "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\" viewBox=\"0 0 %d %d\" role=\"img\">\n",
         WIDTH, height, WIDTH, height
-    print "<title>ddblock beside other lock clients; shorter is better</title>"
+    print "<title>ddblock compared with other lock clients; shorter is better</title>"
     print "<style>text { font: 14px sans-serif; fill: #57606a } .title { font-weight: bold } .paper { fill: #fff }"
     print "@media (prefers-color-scheme: dark) { .paper { fill: #0d1117 } text { fill: #9ba6b2 } }</style>"
     print "<rect class=\"paper\" width=\"100%\" height=\"100%\" rx=\"6\"/>"
