@@ -61,7 +61,9 @@ static bool read_slot(ddblock_store *store, int index, struct watch *watch, stru
     roster->members[index] = parse_member(&info);
     roster->tokens[index] = info.fencing_token;
     if (info.data_size > 0 && looks_dead(watch, &info)) {
-        watch->silent_ms = 0; /* If this write fails, perhaps the holder's did too. */
+        /* Start counting again: if our break fails, the store may be failing the holder's
+         * heartbeats too. */
+        watch->silent_ms = 0;
         if (ddblock_break(store, &id, &info, NULL) == DDBLOCK_OK) {
             fprintf(stderr, "expelled the silent worker in slot %d\n", index + 1);
             roster->members[index] = (struct member){0};
