@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
-# cpp.bats - what the compiler says about ddblock.hpp, and the program of docs/cpp.md.
+# cpp.bats - what the compiler says about ddblock.hpp, and the event loop of docs/cpp.md.
 
-load ../support/common
+load ../docs/helpers
 
 setup() {
     command -v g++ >/dev/null || skip 'g++ is not installed'
@@ -31,8 +31,18 @@ CPP
 @test "cpp.md: the program follows a leader, and then leads" {
     local library=$RELEASE_BUILD/src/libddblock_static.a
     [ -e "$library" ] || skip 'no release build'
-    # shellcheck disable=SC2016 # Markdown's backquotes
-    sed -n '/^```cpp$/,/^```$/{/^```$/q; /^```/!p}' "$ROOT/docs/cpp.md" >program.cpp
+    cat >program.cpp <<CPP
+#include <ddblock/ddblock.hpp>
+#include <iostream>
+#include <poll.h>
+int main(int, char **argv)
+{
+    const char *address = argv[1];
+    ddblock::client client(ddblock::store::file("locks"));
+    $(block docs/cpp.md acquire_start cpp)
+    std::cout << "leading with token " << lock.token() << std::endl;
+}
+CPP
     g++ -std=c++17 -Wall -Wextra -Wpedantic -Wshadow -Werror -I"$ROOT/include" program.cpp "$library" \
         -lsqlite3 -pthread -o program
     # The tool leads until the program has seen it.

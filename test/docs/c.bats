@@ -15,9 +15,8 @@ setup() {
     need_release_build
     without_configuration
     unset "${!AWS_ENDPOINT@}" AWS_REGION
-    block docs/c.md 'int main' c >first_lock.c
     block docs/c.md 'threads.c - ' c >threads.c
-    cp "$ROOT/examples/table.c" .
+    cp "$ROOT"/examples/{first_lock,table}.c .
     pids=()
 }
 
@@ -39,15 +38,12 @@ start() {
 
 # Writes slow.c, the first program with a lock file and the changes of step 4.
 write_slow() {
-    sed 's/open_dynamodb/open_file/; s/steps = 3/steps = 60/; s/printf("step.*/& sleep(1);/
+    sed 's/open_dynamodb/open_file/; s/step <= 3/step <= 60/; s/printf("step.*/& sleep(1);/
          /<stdio.h>/a #include <unistd.h>' first_lock.c >slow.c
 }
 
-@test "the README, the guide, the header and examples/ have the same first program, of under 30 lines" {
-    diff first_lock.c <(block README.md 'int main' c)
-    diff first_lock.c <(sed 1d "$ROOT/examples/first_lock.c")
-    diff first_lock.c <(sed -En '/#include <ddblock/,/^ \*     }$/s/^ \*(     )?//p' "$ROOT/include/ddblock/ddblock.h")
-    [ "$(wc -l <"$ROOT/examples/first_lock.c")" -lt 30 ]
+@test "the README and examples/ have the same first program" {
+    diff <(sed 1d first_lock.c) <(block README.md 'int main' c)
 }
 
 @test "steps 2 to 5: a first lock, waiting, a lost lock, threads" {
@@ -59,15 +55,42 @@ write_slow() {
     wait_until grep -q step slow.log
     eval "$(block docs/c.md 'ddblock break' | cut -c 3-)"
     wait "${pids[0]}" && false
-    diff <(block docs/c.md 'somebody else') <(tail -n 1 slow.log)
+    diff <(block docs/c.md 'somebody else') <(tail -n 2 slow.log)
     block docs/c.md 'cc threads.c' | does_what_it_shows
 }
 
-@test "the first program fails if too little of the lease is left for a step" {
-    sed -i 's/open_dynamodb/open_file/; s/lease_ms = 10000/lease_ms = 2000/' first_lock.c
+@test "the first program can wait forever" {
+    sed -i 's/open_dynamodb/open_file/; s/WAIT_MS 15000/WAIT_MS DDBLOCK_FOREVER/' first_lock.c
+    grep 'WAIT_MS DDBLOCK_FOREVER' first_lock.c
+    compile first_lock
+    ./first_lock
+}
+
+@test "the first program does not compile with a lease in seconds" {
+    sed -i 's/LEASE_MS 10000/LEASE_MS 10/' first_lock.c
+    run -1 compile first_lock
+    [[ $output == *'the lease, in milliseconds'* ]]
+}
+
+@test "the first program names a missing table, missing credentials and a missing emulator" {
+    start_emulator
     compile first_lock
     run -1 ./first_lock
-    [[ $output != *step* ]]
+    [[ $output == 'acquire: '*'no table'*'ddblock table create'* ]]
+    run -1 env -u AWS_ACCESS_KEY_ID -u AWS_SECRET_ACCESS_KEY ./first_lock
+    [[ $output == 'acquire: '*credentials* ]]
+    kill "${pids[0]}"
+    wait "${pids[0]}" || true
+    run -1 timeout 45 ./first_lock
+    [[ $output == 'acquire: '*'cannot reach'*'Connection refused'* ]]
+}
+
+@test "step 3: the first program with ddblock_acquire" {
+    block docs/c.md ddblock_acquire_options_init c >acquire.h
+    sed -i 's/open_dynamodb/open_file/; s/.*ddblock_acquire_named(.*&error)/#include "acquire.h"\nif (status/' first_lock.c
+    grep acquire.h first_lock.c
+    compile first_lock
+    ./first_lock | grep 'step 3, token 1'
 }
 
 # Writes two forms of the first program that get a signal ten times a second: plain.c, and stoppable.c with the guide's wait.
@@ -88,8 +111,8 @@ ddblock_status acquire_stoppable(ddblock_client *client, const char *name, int64
     return status;
 }
 C
-    sed 's/open_dynamodb/open_file/; /<stdio.h>/a #include "stopping.h"
-         /int step = 1/a signal(SIGALRM, stop); ualarm(100000, 100000);' first_lock.c >plain.c
+    sed 's/open_dynamodb/open_file/; s/WAIT_MS 15000/WAIT_MS 60000/; /<stdio.h>/a #include "stopping.h"
+         /ddblock_lock .lock = NULL/a signal(SIGALRM, stop); ualarm(100000, 100000);' first_lock.c >plain.c
     sed 's/ddblock_acquire_named/acquire_stoppable/' plain.c >stoppable.c
 }
 
@@ -269,7 +292,8 @@ start_emulator() {
 @test "cpp.md: the first program runs, compiled as the page says" {
     block docs/cpp.md 'int main' cpp >program.cpp
     bash -c "$(grep -o 'c++ .* -o program' "$ROOT/docs/cpp.md")"
-    [ "$(./program)" = 'leading with token 1' ]
+    diff program.cpp <(sed -n '/^#include/,$p' "$ROOT/examples/first_lock.cpp")
+    ./program locks backup | grep 'step 3, token 1'
 }
 
 @test "the numeric version macros agree with the version" {

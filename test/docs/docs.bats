@@ -99,7 +99,7 @@ measured() {
         [ "$output" = "step 1, token $token"$'\n'"step 2, token $token"$'\n'"step 3, token $token" ]
     done < <(cat commands commands.cc)
     run -1 env -u AWS_REGION -u AWS_ENDPOINT_URL_DYNAMODB ./program
-    [[ $output == "no region: "* ]]
+    [[ $output == "open: no region: "* ]]
 }
 
 @test "README: the C program runs on dynalite as shown, in the version that the tests use" {

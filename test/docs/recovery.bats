@@ -51,7 +51,6 @@ PYTHON
     compile cc table.c <"$ROOT/examples/table.c"
     compile cc first_lock.c <"$ROOT/examples/first_lock.c"
     compile c++ first_lock_cpp.cpp <"$ROOT/examples/first_lock.cpp"
-    block docs/cpp.md leader cpp | compile c++ leader.cpp
     block docs/cpp.md try_acquire cpp | compile c++ once.cpp
     block bindings/node/README.md withLock js >first.mjs
     for name in invoice once_per try_acquire; do
@@ -62,7 +61,6 @@ PYTHON
     recovers '"report"' ./threads
     STORE='"my-locks", partition_key="mylocks"' recovers '"my-fail-open-lock"' ./table
     recovers '"a"' ./first_lock_cpp locks a
-    recovers '"leader"' ./leader
     recovers '"cleanup"' ./once
     recovers '"report"' node first.mjs
     for name in invoice-42 report-sales cache export cleanup; do

@@ -59,7 +59,7 @@ use_emulator() {
 @test "a program with a file capability is told that its environment is ignored" {
     [ "$(id -u)" -eq 0 ] || skip 'only root can grant a capability'
     # It only opens the table, so it asks nobody for credentials.
-    sed -i 's/status = ddblock_acquire_named.*/return 0;/' table.c
+    sed -i '/ddblock_acquire_named/i return 0;' table.c
     compile table
     open_directory=$(mktemp -d /tmp/hosts.XXXXXX)
     chmod 755 "$open_directory"
@@ -70,7 +70,7 @@ use_emulator() {
     python3 -c 'import os, struct, sys
 os.setxattr(sys.argv[1], "security.capability", struct.pack("<5I", 0x02000001, 1 << 10, 0, 0, 0))' "$open_directory/table"
     run -1 "${start[@]}"
-    [[ $output == 'no region: the environment and ~/.aws are ignored in a program with a file capability'* ]]
+    [[ $output == 'open: no region: the environment and ~/.aws are ignored in a program with a file capability'* ]]
     [[ $output != *AWS_REGION* && $output == *ddblock_store_open_dynamodb* ]]
 }
 

@@ -24,7 +24,7 @@ const CRON_JOB = "examples/kubernetes/cronjob.yaml";
 
 /* Replacements for programs in C and C++. */
 const ENDLESS = ["step <= 3", "work_goes_on()"];
-const STEP = [/std::cout << "step .*/, "if (!work_step(step)) return 1;"];
+const STEP = [/(printf\(|std::cout << )"step .*/, "if (!work_step(step)) return 1;"];
 
 /** The first "ddblock run" in a file that has this option or word.
  * @param {string} file @param {string} word @returns {() => import("./build").Build} */
@@ -96,9 +96,8 @@ const LAMBDA = {
 /** @type {Record<string, Recipe>} */
 const LIBRARY_RECIPES = {
     c: {
-        build: () => native("c", edit(block("README.md", "int main"), ["steps = 3", "steps = 1000000"],
-            [/printf\("step .*/, "if (!work_step(step)) break; else if (!work_goes_on()) step = steps;"])),
-        diesOfSigterm: true
+        build: () => native("c", edit(block("README.md", "int main"), ENDLESS, STEP)),
+        diesOfSigterm: true, isStartedAgain: true
     },
     "c-leader": {
         build: () => native("c", edit(read("examples/leader.c"),
