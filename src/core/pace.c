@@ -119,11 +119,10 @@ struct duration pace_trusted_wait(const struct record *record, int64_t wall_ms)
     return duration_from_ms(age_ms < record->lease_ms ? record->lease_ms - age_ms : 0);
 }
 
-/* Returns for how long we reckon that a request without a reply may still be applied. "In most
- * cases, a request must reach AWS within five minutes of the time stamp in the request" (IAM User
- * Guide, reference_sigv.html). The extra time allows for wall clocks that differ, and for our own
- * clock running fast. But RequestExpired, in AWS's "Common Errors", is only promised after 15
- * minutes, so a very late ghost can outlast the sweeps. */
+/* Returns for how long we reckon that a request without a reply may still be applied: five minutes,
+ * with a margin that also allows for our own clock running fast. That is no guarantee. DynamoDB
+ * accepts a signature for 15 minutes (docs/verification.md has the source), so a very late ghost
+ * can outlast the sweeps. */
 struct duration pace_ghost_life(const struct machine_config *config)
 {
     struct duration life = duration_from_ms(5 * 60 * 1000 + 15 * 1000);

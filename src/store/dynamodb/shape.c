@@ -37,10 +37,13 @@ enum { SETS_FREE = GUID | TIME };
 /* One update cannot both extend a list and trim it, and an acquisition has not read the item. So it
  * writes its run to jobRun, and moves the previous value to jobRunBefore. That bounds the item's
  * size even if no run ever ends. The first run also creates jobRuns, so that this run is kept: if
- * the job never succeeds, its first run determines when it is overdue. UPDATED_NEW returns jobRuns
- * even if its value stays the same: see test/alternator/test_returnvalues.py of ScyllaDB, whose
- * tests are also run against DynamoDB. AWS does not document this; if it changed, only history
- * would be lost. */
+ * the job never succeeds, its first run determines when it is overdue.
+ *
+ * UPDATED_NEW must return jobRuns even if its value stays the same. AWS does not document this, but
+ * dynalite's tests, which also run against DynamoDB, show it for a plain SET (test/updateItem.js,
+ * "should return updated new values when they exist"). Otherwise the history would be lost, and a
+ * job with --at-most-once could run twice if its schedule changed and its item could not be read.
+ */
 #define START_RUN                                                                                  \
     ", jobRun = :runs, jobRunBefore = if_not_exists(jobRun, :none)"                                \
     ", jobRuns = if_not_exists(jobRuns, :runs)"
