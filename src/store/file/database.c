@@ -80,15 +80,9 @@ static int harden(sqlite3 *db)
         int option;
         int value;
     } options[] = {
-        {SQLITE_DBCONFIG_DEFENSIVE, 1},
-        {SQLITE_DBCONFIG_TRUSTED_SCHEMA, 0},
-        {SQLITE_DBCONFIG_ENABLE_TRIGGER, 0},
-        {SQLITE_DBCONFIG_ENABLE_VIEW, 0},
-        {SQLITE_DBCONFIG_DQS_DML, 0},
-        {SQLITE_DBCONFIG_DQS_DDL, 0},
-        /* Skipping the checkpoint on close saves two fsyncs when the tool exits. It also keeps the
-         * log, so the next process saves the fsync for creating one. */
-        {SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1},
+        {SQLITE_DBCONFIG_DEFENSIVE, 1},      {SQLITE_DBCONFIG_TRUSTED_SCHEMA, 0},
+        {SQLITE_DBCONFIG_ENABLE_TRIGGER, 0}, {SQLITE_DBCONFIG_ENABLE_VIEW, 0},
+        {SQLITE_DBCONFIG_DQS_DML, 0},        {SQLITE_DBCONFIG_DQS_DDL, 0},
     };
     int rc = SQLITE_OK; /* SQLITE_OK is 0, so rc stays 0 if all calls succeed */
 
@@ -96,10 +90,21 @@ static int harden(sqlite3 *db)
         rc |= sqlite3_db_config(db, options[i].option, options[i].value, (int *)NULL);
     }
     (void)sqlite3_limit(db, SQLITE_LIMIT_LENGTH, VALUE_SIZE_MAX);
-    return rc | sqlite3_exec(db,
-                             "PRAGMA cell_size_check = ON; PRAGMA mmap_size = 0;"
-                             "PRAGMA ignore_check_constraints = ON", /* for the rows of extra.h */
-                             NULL, NULL, NULL);
+    return rc |
+           sqlite3_exec(db, "PRAGMA cell_size_check = ON; PRAGMA mmap_size = 0", NULL, NULL, NULL);
+}
+
+static int configure(sqlite3 *db)
+{
+    /* Skipping the checkpoint on close saves two fsyncs when the tool exits. It also keeps the log,
+     * so the next process saves the fsync for creating one. */
+    int rc = sqlite3_db_config(db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, (int *)NULL);
+
+    /* The rows of extra.h do not meet the table's constraints. */
+    if (rc == SQLITE_OK) {
+        rc = sqlite3_exec(db, "PRAGMA ignore_check_constraints = ON", NULL, NULL, NULL);
+    }
+    return rc;
 }
 
 /* Records the length of the log. SQLite calls this hook after each commit, instead of running its
@@ -180,12 +185,17 @@ static int prepare_statements(struct file_database *database)
     return rc;
 }
 
+static bool is_usable(enum file_content content)
+{
+    return content == FILE_EMPTY || content == FILE_OURS;
+}
+
 /* Reads the header again a few times before it rejects a file. */
 static int identify(sqlite3 *db, enum file_content *ret_content)
 {
     int rc = file_schema_identify(db, ret_content);
 
-    for (int i = 1; i < HEADER_READS_MAX && rc == SQLITE_OK && *ret_content >= FILE_NEWER; i++) {
+    for (int i = 1; i < HEADER_READS_MAX && rc == SQLITE_OK && !is_usable(*ret_content); i++) {
         (void)sqlite3_sleep(OPEN_RETRY_MS);
         rc = file_schema_identify(db, ret_content);
     }
@@ -240,12 +250,15 @@ static ddblock_status open_connection(struct file_database *database, const char
         database->path = sqlite3_db_filename(database->db, "main");
         rc = identify(database->db, &content);
     }
-    if (rc == SQLITE_OK && content >= FILE_NEWER) {
+    if (rc == SQLITE_OK && !is_usable(content)) {
         return refuse_content(path, content, error);
     }
     if (rc == SQLITE_OK) {
         (void)sqlite3_wal_hook(database->db, note_frames, database);
         rc = harden(database->db);
+    }
+    if (rc == SQLITE_OK) {
+        rc = configure(database->db);
     }
     if (rc == SQLITE_OK) {
         rc = prepare_with_retries(database->db);
