@@ -35,7 +35,9 @@ struct outcome worker_send(struct worker *worker, struct request *request)
     const struct store_reply *reply;
 
     request->lease_ms = 10000;
-    request->wall_ms = clock_wall_ms();
+    if (request->wall_ms == 0) {
+        request->wall_ms = clock_wall_ms();
+    }
     request->give_up_at = instant_add(clock_now(), duration_from_ms(REQUEST_TIME_MS));
     backend_submit(worker->store, &submission);
     while ((reply = backend_take_reply(worker->store)) == NULL) {

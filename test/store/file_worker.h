@@ -17,7 +17,7 @@ struct worker {
 bool worker_start(struct worker *worker, const char *path);
 void worker_end(struct worker *worker);
 
-/* Sends a request, and waits for its outcome. */
+/* Sends a request, and waits for its outcome. A wall_ms of 0 is replaced by the current time. */
 struct outcome worker_send(struct worker *worker, struct request *request);
 
 /* One acquisition, tried once. */

@@ -94,6 +94,19 @@ static int harden(sqlite3 *db)
            sqlite3_exec(db, "PRAGMA cell_size_check = ON; PRAGMA mmap_size = 0", NULL, NULL, NULL);
 }
 
+/* SQLite proposes an empty name for a temporary file if it finds no writable directory (os_unix.c,
+ * unixGetTempname). */
+static bool has_temporary_directory(sqlite3 *db)
+{
+    char *name = NULL;
+    bool found;
+
+    (void)sqlite3_file_control(db, "main", SQLITE_FCNTL_TEMPFILENAME, (void *)&name);
+    found = name != NULL && name[0] != '\0';
+    sqlite3_free(name);
+    return found;
+}
+
 static int configure(sqlite3 *db)
 {
     /* Skipping the checkpoint on close saves two fsyncs when the tool exits. It also keeps the log,
@@ -103,6 +116,12 @@ static int configure(sqlite3 *db)
     /* The rows of extra.h do not meet the table's constraints. */
     if (rc == SQLITE_OK) {
         rc = sqlite3_exec(db, "PRAGMA ignore_check_constraints = ON", NULL, NULL, NULL);
+    }
+    /* Forgetting many locks needs temporary files, such as a statement journal
+     * (https://www.sqlite.org/tempfiles.html). They can exceed 100 MB, so they are kept in memory
+     * only if there is no other place. */
+    if (rc == SQLITE_OK && !has_temporary_directory(db)) {
+        rc = sqlite3_exec(db, "PRAGMA temp_store = MEMORY", NULL, NULL, NULL);
     }
     return rc;
 }
