@@ -47,20 +47,6 @@ static void take_snapshot(const struct reader *reader, struct snapshot *snapshot
     }
 }
 
-static struct timespec time_after(int64_t ms)
-{
-    struct timespec time = {0};
-
-    (void)clock_gettime(CLOCK_MONOTONIC, &time);
-    time.tv_sec += (time_t)(ms / 1000);
-    time.tv_nsec += (long)(ms % 1000) * 1000000;
-    if (time.tv_nsec >= 1000000000) {
-        time.tv_nsec -= 1000000000;
-        time.tv_sec++;
-    }
-    return time;
-}
-
 static void *read_on(void *argument)
 {
     struct reader *reader = argument;
@@ -77,7 +63,7 @@ static void *read_on(void *argument)
         reader->snapshot = snapshot;
         reader->has_snapshot = true;
         (void)eventfd_write(reader->fd, 1);
-        next = time_after(reader->period_ms);
+        next = thread_deadline_after(reader->period_ms);
         while (!reader->stop &&
                pthread_cond_timedwait(&reader->wake, &reader->mutex, &next) != ETIMEDOUT) {
         }
@@ -131,7 +117,7 @@ bool reader_take(struct reader *reader, struct snapshot *ret_snapshot)
 
 bool reader_stop(struct reader *reader)
 {
-    struct timespec deadline = time_after(END_MS_MAX);
+    struct timespec deadline = thread_deadline_after(END_MS_MAX);
 
     (void)pthread_mutex_lock(&reader->mutex);
     reader->stop = true;

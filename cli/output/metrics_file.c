@@ -194,10 +194,8 @@ static void update_metrics(void)
 /* Waits until *due is true, for that many seconds at most. The caller holds the mutex. */
 static void wait_for(const bool *due, int seconds)
 {
-    struct timespec end = {0};
+    struct timespec end = thread_deadline_after((int64_t)seconds * 1000);
 
-    (void)clock_gettime(CLOCK_MONOTONIC, &end);
-    end.tv_sec += seconds;
     while (!*due && pthread_cond_timedwait(&file.changed, &file.mutex, &end) == 0) {
     }
 }

@@ -168,12 +168,8 @@ static bool append(const char *bytes, size_t size)
 /* Waits until nothing is left to write. Returns false after a timeout. */
 static bool wait_for_reader(int64_t timeout_ms)
 {
-    struct timespec end = {0};
+    struct timespec end = thread_deadline_after(timeout_ms);
 
-    (void)clock_gettime(CLOCK_MONOTONIC, &end);
-    end.tv_nsec += (long)(timeout_ms % 1000) * 1000000;
-    end.tv_sec += (time_t)(timeout_ms / 1000 + end.tv_nsec / 1000000000);
-    end.tv_nsec %= 1000000000;
     while (writer.first != NULL) {
         if (pthread_cond_timedwait(&writer.changed, &writer.mutex, &end) != 0) {
             return writer.first == NULL;

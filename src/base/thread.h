@@ -5,6 +5,8 @@
 
 #include <pthread.h>
 #include <signal.h>
+#include <stdint.h>
+#include <time.h>
 
 /* Blocks signals in the calling thread. Signals that the thread raises by its own faults, such as
  * SIGSEGV, stay unblocked: if they were blocked, they would end the program without calling its
@@ -21,5 +23,8 @@ int thread_start(pthread_t *ret_thread, void *(*run)(void *argument), void *argu
 /* Initialises a condition variable whose timeouts use CLOCK_MONOTONIC, so that setting the wall
  * clock does not affect them. */
 void thread_condition_init(pthread_cond_t *condition);
+
+/* Returns the deadline for a wait of ms milliseconds on such a condition variable. */
+struct timespec thread_deadline_after(int64_t ms);
 
 #endif

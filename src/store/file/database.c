@@ -45,7 +45,7 @@ static const char *const statement_texts[FILE_STATEMENTS] = {
         "DELETE FROM locks WHERE (partition_type, partition_key, sort_type, sort_key) IN"
         " (SELECT partition_type, partition_key, sort_type, sort_key FROM locks"
         " WHERE partition_type IN ('S', 'N', 'B') AND lease_duration_ms < 0"
-        " AND lock_acquired_time_unix_ms - lease_duration_ms < ?1 LIMIT 10000)"
+        " AND lock_acquired_time_unix_ms - lease_duration_ms < ?1 LIMIT ?2)"
         " RETURNING fencing_token",
     [FILE_LIST] = "SELECT partition_type, partition_key, sort_type, sort_key FROM locks"
                   " WHERE (partition_type, partition_key, sort_type, sort_key) >= (?1, ?2, ?3, ?4)"

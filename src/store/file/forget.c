@@ -5,11 +5,10 @@
 
 #include "store/file/extra.h"
 
-/* The parameter of FILE_FORGET. */
-enum { FORGET_NOW = 1 };
+/* The parameters of FILE_FORGET. */
+enum { FORGET_NOW = 1, FORGET_LIMIT = 2 };
 
-/* The most locks that one run of FILE_FORGET removes; it must match that statement's LIMIT. The
- * next acquisition removes the rest. */
+/* The most locks that one run of FILE_FORGET removes. The next acquisition removes the rest. */
 enum { FORGET_MAX = 10000 };
 
 /* Removes the locks that are due, by the rule of forgotten_is_due. */
@@ -20,6 +19,9 @@ static int delete_unused(struct file_database *database, const struct request *r
     int rc = sqlite3_bind_int64(statement, FORGET_NOW, request->wall_ms);
 
     *ret_count = 0;
+    if (rc == SQLITE_OK) {
+        rc = sqlite3_bind_int(statement, FORGET_LIMIT, FORGET_MAX);
+    }
     if (rc == SQLITE_OK) {
         while ((rc = sqlite3_step(statement)) == SQLITE_ROW) {
             forgotten_add(forgotten, (uint64_t)sqlite3_column_int64(statement, 0));

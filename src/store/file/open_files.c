@@ -2,10 +2,8 @@
 #include "store/file/open_files.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <pthread.h>
 #include <stdatomic.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #ifdef __SANITIZE_THREAD__
@@ -190,9 +188,9 @@ static int pin(struct open_file *file, const char *path)
     const int flags = O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK;
     struct flock sqlites = {
         .l_type = F_UNLCK, .l_whence = SEEK_SET, .l_start = INDEX_IN_USE, .l_len = 1};
-    char index[PATH_MAX + 8];
+    char index[PATH_WITH_SUFFIX_SIZE];
 
-    (void)snprintf(index, sizeof(index), "%s-shm", path);
+    file_path_with_suffix(index, path, "-shm");
     if ((file->database_fd < 0 && (file->database_fd = open(path, flags)) < 0) ||
         (file->index_fd = open(index, flags)) < 0) {
         return errno;

@@ -108,12 +108,18 @@ static ddblock_status check_names(const char *path, const char *shown, ddblock_e
     return DDBLOCK_OK;
 }
 
+void file_path_with_suffix(char ret_name[static PATH_WITH_SUFFIX_SIZE], const char *path,
+                           const char *suffix)
+{
+    (void)snprintf(ret_name, PATH_WITH_SUFFIX_SIZE, "%s%s", path, suffix);
+}
+
 void file_path_touch(const char *path)
 {
-    char name[PATH_MAX + 8];
+    char name[PATH_WITH_SUFFIX_SIZE];
 
     for (size_t i = 0; i < ARRAY_SIZE(PARTS); i++) {
-        (void)snprintf(name, sizeof(name), "%s%s", path, PARTS[i]);
+        file_path_with_suffix(name, path, PARTS[i]);
         /* Setting both times to now needs only write access, not ownership: utimensat(2). */
         (void)utimensat(AT_FDCWD, name, NULL, AT_SYMLINK_NOFOLLOW);
     }
@@ -123,7 +129,7 @@ ddblock_status file_path_check(const char *path, ddblock_error *error)
 {
     char shown[PATH_SHOWN_SIZE];
     char resolved[PATH_MAX]; /* SQLite follows links before it appends the suffixes */
-    char name[PATH_MAX + 8];
+    char name[PATH_WITH_SUFFIX_SIZE];
 
     if (realpath(path, resolved) == NULL) {
         return DDBLOCK_OK; /* the file was just removed, which a later check reports */
@@ -131,7 +137,7 @@ ddblock_status file_path_check(const char *path, ddblock_error *error)
     for (size_t i = 0; i < ARRAY_SIZE(PARTS); i++) {
         int problem;
 
-        (void)snprintf(name, sizeof(name), "%s%s", resolved, PARTS[i]);
+        file_path_with_suffix(name, resolved, PARTS[i]);
         problem = problem_of(name);
         if (problem != 0) {
             text_escape(shown, sizeof(shown), bytes_from_string(name));

@@ -2,12 +2,16 @@
 #ifndef STORE_FILE_PATH_H
 #define STORE_FILE_PATH_H
 
+#include <limits.h>
 #include <stdbool.h>
 
 #include "ddblock/ddblock.h"
 
 /* How much of a path a message shows. */
 enum { PATH_SHOWN_SIZE = 160 };
+
+/* Enough for any path with the longest suffix. */
+enum { PATH_WITH_SUFFIX_SIZE = PATH_MAX + sizeof("-life") };
 
 /* A kind of file system whose kernel locks may not reach everybody who can open its files. */
 struct file_system {
@@ -37,6 +41,10 @@ ddblock_status file_path_prepare(const char *path, ddblock_error *error);
 /* Returns the path in a form that SQLite cannot mistake for a URI ("file:…") or for ":memory:". The
  * caller frees it. Returns NULL if there is no memory. */
 char *file_path_for_sqlite(const char *path);
+
+/* Writes the name of a side file, such as PATH-wal for the suffix "-wal". */
+void file_path_with_suffix(char ret_name[static PATH_WITH_SUFFIX_SIZE], const char *path,
+                           const char *suffix);
 
 /* Sets the times of a lock file and of its side files to now. Symbolic links in path must have been
  * resolved. */

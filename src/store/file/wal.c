@@ -12,10 +12,10 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
-#include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#include "store/file/path.h"
 
 /* The disk space to reserve for the log. A frame is a page with a header
  * (https://www.sqlite.org/fileformat2.html, section 4.1). The extra frames are for writes while a
@@ -35,18 +35,18 @@ static int change_lock(sqlite3 *db, enum log_lock lock, int change)
 
 bool file_wal_is_missing(const char *path)
 {
-    char log[PATH_MAX + 8];
+    char log[PATH_WITH_SUFFIX_SIZE];
 
-    (void)snprintf(log, sizeof(log), "%s-wal", path);
+    file_path_with_suffix(log, path, "-wal");
     return access(log, F_OK) != 0 && errno == ENOENT;
 }
 
 bool file_wal_is_orphaned(const char *path)
 {
-    char log[PATH_MAX + 8];
+    char log[PATH_WITH_SUFFIX_SIZE];
     struct stat about = {0};
 
-    (void)snprintf(log, sizeof(log), "%s-wal", path);
+    file_path_with_suffix(log, path, "-wal");
     /* Check the log first, because a process that is creating the lock file writes the log last. */
     return stat(log, &about) == 0 && about.st_size > 0 &&
            (stat(path, &about) == 0 ? about.st_size == 0 : errno == ENOENT);
@@ -54,9 +54,9 @@ bool file_wal_is_orphaned(const char *path)
 
 int file_wal_open(const char *path)
 {
-    char log[PATH_MAX + 8];
+    char log[PATH_WITH_SUFFIX_SIZE];
 
-    (void)snprintf(log, sizeof(log), "%s-wal", path);
+    file_path_with_suffix(log, path, "-wal");
     /* Closing this descriptor is safe: it cannot drop any of SQLite's locks, since SQLite never
      * locks the log file. */
     return open(log, O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
@@ -79,10 +79,10 @@ void file_wal_reserve(const char *path)
 
 static ino_t inode_of(const char *path, const char *suffix)
 {
-    char name[PATH_MAX + 8];
+    char name[PATH_WITH_SUFFIX_SIZE];
     struct stat about = {0};
 
-    (void)snprintf(name, sizeof(name), "%s%s", path, suffix);
+    file_path_with_suffix(name, path, suffix);
     return stat(name, &about) == 0 ? about.st_ino : 0;
 }
 

@@ -5,7 +5,6 @@
 #include "store/file/writer.h"
 
 #include <inttypes.h>
-#include <limits.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
@@ -13,6 +12,7 @@
 
 #include "base/process_stat.h"
 #include "store/file/error.h"
+#include "store/file/path.h"
 
 /* A process that is writing has locked this byte of the index (-shm), and maybe the next bytes too.
  * Earlier bytes are never locked, so its locked range starts here:
@@ -24,13 +24,13 @@ enum { WRITE_LOCK = 120 };
  * would drop the locks of this process (howtocorrupt.html, section 2.2). */
 static int find_writer(const char *path)
 {
-    char index[PATH_MAX + 8];
+    char index[PATH_WITH_SUFFIX_SIZE];
     char line[256];
     struct stat about = {0};
     FILE *locks = fopen("/proc/locks", "re");
     int writer = 0;
 
-    (void)snprintf(index, sizeof(index), "%s-shm", path);
+    file_path_with_suffix(index, path, "-shm");
     if (locks != NULL && stat(index, &about) == 0) {
         while (writer == 0 && fgets(line, sizeof(line), locks) != NULL) {
             uint64_t inode = 0;
