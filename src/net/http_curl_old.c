@@ -5,14 +5,14 @@
 #include <pthread.h>
 #include <time.h>
 
-bool http_curl_is_since(unsigned version)
+bool http_curl_is_since(unsigned major, unsigned minor)
 {
     static _Atomic unsigned running; /* cached, since curl_version_info() is slow */
 
     if (running == 0) {
         running = curl_version_info(CURLVERSION_NOW)->version_num;
     }
-    return running >= version;
+    return running >= CURL_VERSION_BITS(major, minor, 0);
 }
 
 /* CURLOPT_PROTOCOLS is given by its number, since its name is deprecated from 7.85 on:
@@ -21,7 +21,7 @@ bool http_curl_restrict_protocols(CURL *easy)
 {
     const CURLoption protocols = (CURLoption)(CURLOPTTYPE_LONG + 181);
 
-    if (http_curl_is_since(0x075500)) {
+    if (http_curl_is_since(7, 85)) {
         return curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https") == CURLE_OK;
     }
     return curl_easy_setopt(easy, protocols, (long)(CURLPROTO_HTTP | CURLPROTO_HTTPS)) == CURLE_OK;
@@ -29,7 +29,7 @@ bool http_curl_restrict_protocols(CURL *easy)
 
 bool http_curl_has_prerequest(void)
 {
-    return http_curl_is_since(0x075000);
+    return http_curl_is_since(7, 80);
 }
 
 /* The pretransfer time is 0 until libcurl is about to send the request:
@@ -48,7 +48,7 @@ bool http_curl_awaits_name(CURL *easy)
 {
     curl_off_t resolved_after_us = 0;
 
-    if (http_curl_is_since(0x075700)) {
+    if (http_curl_is_since(7, 87)) {
         return false;
     }
     (void)curl_easy_getinfo(easy, CURLINFO_NAMELOOKUP_TIME_T, &resolved_after_us);
@@ -59,7 +59,7 @@ bool http_curl_awaits_name(CURL *easy)
  * So the server's addresses are shuffled, and the next attempt may reach another one. */
 bool http_curl_set_connect_limits(CURL *easy, long timeout_ms, long address_age_s)
 {
-    if (http_curl_is_since(0x075700)) {
+    if (http_curl_is_since(7, 87)) {
         return curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, timeout_ms) == CURLE_OK &&
                curl_easy_setopt(easy, CURLOPT_DNS_CACHE_TIMEOUT, address_age_s) == CURLE_OK;
     }
@@ -89,7 +89,7 @@ void http_curl_hold_sigpipe(struct http_curl_signals *ret_signals)
 {
     sigset_t sigpipe = only_sigpipe();
 
-    if (!http_curl_is_since(0x075700)) {
+    if (!http_curl_is_since(7, 87)) {
         ret_signals->pending = is_pending();
         (void)pthread_sigmask(SIG_BLOCK, &sigpipe, &ret_signals->before);
     }
@@ -99,7 +99,7 @@ void http_curl_let_sigpipe(const struct http_curl_signals *signals)
 {
     sigset_t sigpipe = only_sigpipe();
 
-    if (!http_curl_is_since(0x075700)) {
+    if (!http_curl_is_since(7, 87)) {
         if (!signals->pending && is_pending()) {
             (void)sigtimedwait(&sigpipe, NULL, &(struct timespec){0});
         }

@@ -12,28 +12,28 @@
 
 #include <curl/curl.h>
 
-#if LIBCURL_VERSION_NUM < 0x074D00
+#if !CURL_AT_LEAST_VERSION(7, 77, 0)
 #define CURLOPT_CAINFO_BLOB       ((CURLoption)(CURLOPTTYPE_BLOB + 309))
 #define CURLOPT_PROXY_CAINFO_BLOB ((CURLoption)(CURLOPTTYPE_BLOB + 310))
 #endif
-#if LIBCURL_VERSION_NUM < 0x075000
+#if !CURL_AT_LEAST_VERSION(7, 80, 0)
 #define CURLOPT_PREREQFUNCTION ((CURLoption)(CURLOPTTYPE_FUNCTIONPOINT + 312))
 #define CURLOPT_PREREQDATA     ((CURLoption)(CURLOPTTYPE_OBJECTPOINT + 313))
 #define CURL_PREREQFUNC_OK     0
 #define CURL_PREREQFUNC_ABORT  1
 #endif
-#if LIBCURL_VERSION_NUM < 0x075500
+#if !CURL_AT_LEAST_VERSION(7, 85, 0)
 #define CURLOPT_PROTOCOLS_STR ((CURLoption)(CURLOPTTYPE_OBJECTPOINT + 318))
 #endif
-#if LIBCURL_VERSION_NUM < 0x075700
+#if !CURL_AT_LEAST_VERSION(7, 87, 0)
 #define CURLOPT_QUICK_EXIT ((CURLoption)(CURLOPTTYPE_LONG + 322))
 #endif
-#if LIBCURL_VERSION_NUM < 0x081400
+#if !CURL_AT_LEAST_VERSION(8, 20, 0)
 #define CURLMOPT_QUICK_EXIT ((CURLMoption)(CURLOPTTYPE_LONG + 21))
 #endif
 
-/* Whether the libcurl that runs is at least this version, such as 0x075700 for 7.87. */
-bool http_curl_is_since(unsigned version);
+/* Whether the libcurl that runs is at least this version. */
+bool http_curl_is_since(unsigned major, unsigned minor);
 
 /* Allows only HTTP and HTTPS. False if that fails. */
 bool http_curl_restrict_protocols(CURL *easy);

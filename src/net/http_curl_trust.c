@@ -64,7 +64,7 @@ bool http_curl_trust_init(struct http_curl_trust *trust, const char *ca_file,
     };
     /* libcurl itself takes certificates from memory only since 7.77, and then ignores the CA file:
      * https://curl.se/libcurl/c/CURLOPT_CAINFO_BLOB.html. */
-    if (trust->on_demand ? trust->is_default : http_curl_is_since(0x074D00)) {
+    if (trust->on_demand ? trust->is_default : http_curl_is_since(7, 77)) {
         ca_runtime_combine(runtime, &system_file, !trust->on_demand, &trust->text);
     }
     if (trust->is_default) {
@@ -102,7 +102,7 @@ static bool trust_on_demand(CURL *easy, struct ca_bundle *bundle)
 
     HTTP_CURL_SET(ok, easy, CURLOPT_CAPATH, NO_CA_PATH);
     HTTP_CURL_SET(ok, easy, CURLOPT_CAINFO, NULL);
-    if (http_curl_is_since(0x081500)) {
+    if (http_curl_is_since(8, 21)) {
         HTTP_CURL_SET(ok, easy, CURLOPT_CAINFO_BLOB, &blob);
     }
     HTTP_CURL_SET(ok, easy, CURLOPT_SSL_CTX_FUNCTION, ca_bundle_attach);
@@ -118,7 +118,7 @@ static bool trust_whole_file(CURL *easy, const struct http_curl_trust *trust)
     bool ok = true;
 
     HTTP_CURL_SET(ok, easy, CURLOPT_CAPATH,
-                  http_curl_is_since(0x081500) && !trust->is_default ? NO_CA_PATH : NULL);
+                  http_curl_is_since(8, 21) && !trust->is_default ? NO_CA_PATH : NULL);
     HTTP_CURL_SET(ok, easy, CURLOPT_CAINFO, trust->bundle.path);
     /* An HTTPS proxy is verified with a separate CA file. It must be set here, because the libcurl
      * in the downloads has no default for it. The result is ignored, because a libcurl

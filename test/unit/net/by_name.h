@@ -89,16 +89,19 @@ static inline int tear_down(void **state)
 }
 
 /* c-ares would not call our getaddrinfo(). */
-static inline void need_libcurl(unsigned version)
+static inline void need_getaddrinfo(void)
 {
-    if (!http_curl_is_since(version) || curl_version_info(CURLVERSION_NOW)->ares != NULL) {
+    if (curl_version_info(CURLVERSION_NOW)->ares != NULL) {
         skip();
     }
 }
 
 static inline void need_book(void)
 {
-    need_libcurl(0x075700);
+    need_getaddrinfo();
+    if (!http_curl_is_since(7, 87)) {
+        skip();
+    }
 }
 
 /* Sets what the server at OLD does with its next request. */
