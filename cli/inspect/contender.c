@@ -114,11 +114,12 @@ void contender_ask(const struct contender *contender, enum contender_action acti
 {
     char byte = (char)action;
 
-    (void)send(contender->socket, &byte, 1, MSG_NOSIGNAL); /* contender_hear notices a failure */
+    (void)send(contender->socket, &byte, 1,
+               MSG_NOSIGNAL); /* contender_await_result notices a failure */
 }
 
-ddblock_status contender_hear(const struct contender *contender, uint64_t *ret_token,
-                              ddblock_error *error)
+ddblock_status contender_await_result(const struct contender *contender, uint64_t *ret_token,
+                                      ddblock_error *error)
 {
     struct result result = {0};
 

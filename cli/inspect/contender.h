@@ -23,8 +23,8 @@ void contender_ask(const struct contender *contender, enum contender_action acti
 
 /* Waits for the result of the action. *ret_token is the fencing token if the contender holds the
  * lock now, and otherwise 0. It is not an error if somebody else holds the lock. */
-ddblock_status contender_hear(const struct contender *contender, uint64_t *ret_token,
-                              ddblock_error *error);
+ddblock_status contender_await_result(const struct contender *contender, uint64_t *ret_token,
+                                      ddblock_error *error);
 
 /* Makes the process release the lock if it holds it, and waits for the process to exit. */
 void contender_stop(struct contender *contender);

@@ -163,7 +163,7 @@ static ddblock_status ask_all(const struct contender *contenders, enum contender
     for (int i = 0; i < CONTENDERS && status == DDBLOCK_OK; i++) {
         uint64_t token = 0;
 
-        status = contender_hear(&contenders[i], &token, error);
+        status = contender_await_result(&contenders[i], &token, error);
         if (token != 0) {
             *ret_token = token;
             ++*ret_holders;

@@ -16,7 +16,7 @@ void thread_hold_signals(sigset_t *ret_before)
     (void)pthread_sigmask(SIG_BLOCK, &signals, ret_before);
 }
 
-void thread_let_signals(const sigset_t *before)
+void thread_restore_signals(const sigset_t *before)
 {
     (void)pthread_sigmask(SIG_SETMASK, before, NULL);
 }
@@ -28,7 +28,7 @@ int thread_start(pthread_t *ret_thread, void *(*run)(void *argument), void *argu
 
     thread_hold_signals(&before);
     rc = pthread_create(ret_thread, NULL, run, argument);
-    thread_let_signals(&before);
+    thread_restore_signals(&before);
     return rc;
 }
 

@@ -14,7 +14,7 @@
 void thread_hold_signals(sigset_t *ret_before);
 
 /* Restores the signal mask that thread_hold_signals saved. */
-void thread_let_signals(const sigset_t *before);
+void thread_restore_signals(const sigset_t *before);
 
 /* Starts a thread with signals blocked, so that they are delivered to the program's threads.
  * Returns 0, or the error as pthread_create does. */

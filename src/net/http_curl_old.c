@@ -95,7 +95,7 @@ void http_curl_hold_sigpipe(struct http_curl_signals *ret_signals)
     }
 }
 
-void http_curl_let_sigpipe(const struct http_curl_signals *signals)
+void http_curl_restore_sigpipe(const struct http_curl_signals *signals)
 {
     sigset_t sigpipe = only_sigpipe();
 

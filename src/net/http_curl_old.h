@@ -65,6 +65,6 @@ struct http_curl_signals {
 };
 
 void http_curl_hold_sigpipe(struct http_curl_signals *ret_signals);
-void http_curl_let_sigpipe(const struct http_curl_signals *signals);
+void http_curl_restore_sigpipe(const struct http_curl_signals *signals);
 
 #endif

@@ -64,7 +64,7 @@ TEST_WITH(a_file_before_its_first_lock, set_up, temp_dir_tear_down)
     expect(dir->file, DDBLOCK_OK, WORDS("is still empty", "note rights: everybody can write"));
 }
 
-TEST_WITH(places_that_cannot_be, set_up, temp_dir_tear_down)
+TEST_WITH(unusable_paths_are_reported, set_up, temp_dir_tear_down)
 {
     struct temp_dir *dir = *state;
     char path[500];
@@ -154,7 +154,7 @@ TEST_WITH(a_directory_that_is_not_ours, set_up, temp_dir_tear_down)
     assert_int_equal(chmod(dir->path, 0700), 0);
 }
 
-TEST(what_to_examine_must_be_told)
+TEST(missing_options_are_refused)
 {
     ddblock_file_options options;
     ddblock_error error = {0};
@@ -170,7 +170,7 @@ TEST(what_to_examine_must_be_told)
     assert_contains(error.message, "ddblock_file_options_init");
 }
 
-TEST(what_codes_of_sqlite_mean)
+TEST(sqlite_codes_map_to_statuses)
 {
     static const struct {
         int rc;

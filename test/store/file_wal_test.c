@@ -221,7 +221,7 @@ TEST_WITH(a_held_lock_outlives_the_checkpoint_of_another_process, set_up, tear_d
     (void)sqlite3_close(quick);
 }
 
-TEST_WITH(nobody_begins_the_log_anew_while_we_copy, set_up, tear_down)
+TEST_WITH(the_log_is_not_reset_during_our_checkpoint, set_up, tear_down)
 {
     struct fixture *f = *state;
     sqlite3_vfs *vfs = sqlite3_vfs_find(NULL);

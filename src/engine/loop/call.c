@@ -73,7 +73,7 @@ static void run_loop(struct engine *engine, const struct call *call, struct inst
         waker_wake(&engine->bed);
     }
     (void)pthread_mutex_unlock(&engine->mutex);
-    thread_let_signals(&signals); /* pending signals are handled here */
+    thread_restore_signals(&signals); /* pending signals are handled here */
     (void)pthread_mutex_lock(&engine->mutex);
 }
 

@@ -22,7 +22,7 @@ TEST(a_signal_for_the_program_waits)
     thread_hold_signals(&signals);
     assert_int_equal(pthread_kill(pthread_self(), SIGUSR1), 0);
     assert_int_equal(came, 0);
-    thread_let_signals(&signals);
+    thread_restore_signals(&signals);
     assert_int_equal(came, 1);
     assert_int_equal(sigaction(SIGUSR1, &before, NULL), 0);
 }
