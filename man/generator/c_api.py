@@ -110,7 +110,10 @@ class Api:
                     yield f"the comment of {name} mentions {word}, which does not exist"
 
     def versions(self) -> str:
-        lines = sorted(f"{version} {name}\n" for name, version in self.since.items())
+        def release_order(name: str) -> tuple[list[int], str]:
+            return [int(part) for part in self.since[name].split(".")], name
+
+        lines = (f"{self.since[name]} {name}\n" for name in sorted(self.since, key=release_order))
         return VERSIONS_NOTICE + "".join(lines)
 
     def find(self, word: str, context: Entry | None) -> Entry | None:
