@@ -71,11 +71,12 @@ setup() {
     grep -x "SuccessExitStatus=$status" "$ROOT/examples/systemd/nightly.service"
 }
 
-@test "the systemd unit keeps restarting while there are no credentials" {
+@test "the systemd unit restarts after any status, such as that for missing credentials" {
     local unit=$ROOT/examples/systemd/report.service
     run -78 env -i HOME="$PWD" DDBLOCK_CONFIG=/dev/null AWS_EC2_METADATA_DISABLED=true \
         "$DDBLOCK" run --table locks --endpoint http://127.0.0.1:1 report -- true
-    run ! grep -E '^RestartPreventExitStatus=.*\b(69|76|78)\b' "$unit"
+    grep -qx Restart=always "$unit"
+    run ! grep ^RestartPreventExitStatus "$unit"
     sed -n '/^\[Unit]/,/^\[Service]/p' "$unit" | grep -qx StartLimitIntervalSec=0
 }
 
