@@ -142,7 +142,7 @@ TEST(a_fault_is_tried_again_three_times_in_all)
 
     case_begin(&c);
     case_reply(&c, 429, MARK);
-    case_reply(&c, 503, MARK);
+    case_reply(&c, 408, MARK);
     case_reply(&c, 500, "busy");
     begin(&c);
     case_expect_failed(&c, DDBLOCK_UNAVAILABLE, "returns HTTP status 500: busy");

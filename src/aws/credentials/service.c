@@ -99,7 +99,7 @@ static bool says_to_come_again(const struct buffer *body)
 
 ddblock_status aws_service_refusal(int http_status, const struct buffer *body)
 {
-    return http_status >= 500 || http_status == 429 ||
+    return http_status >= 500 || http_status == 408 || http_status == 429 ||
                    (http_status >= 400 && says_to_come_again(body))
                ? DDBLOCK_UNAVAILABLE
                : DDBLOCK_NO_CREDENTIALS;
