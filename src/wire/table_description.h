@@ -16,7 +16,8 @@ struct table_description {
     struct table_key sort;
     bool deletion_protection;
     bool on_demand;
-    int64_t write_units; /* provisioned units per second; -1 if unknown */
+    int64_t read_units;  /* per second: provisioned, or the maximum on demand; -1 if not given */
+    int64_t write_units; /* likewise */
     bool replicated;     /* a global table */
     char replica[32];    /* the region of one other replica; "" if unknown */
     bool strong;         /* the global table has strong consistency */
@@ -25,6 +26,9 @@ struct table_description {
 /* Reads the description under "Table" in body, which must be a valid JSON object. False if there is
  * none. */
 bool table_description_read(struct bytes body, struct table_description *ret_description);
+
+/* False only for a table that is being deleted: DynamoDB then leaves out its keys. */
+bool table_description_has_keys(const struct table_description *description);
 
 /* Reads the reply to DescribeGlobalTable. ret_replica receives the region of a replica outside the
  * given region, or "" if there is none. False if the body is not such a reply. */

@@ -40,7 +40,7 @@ static void read_description(struct bytes body)
     if (table_description_read(body, &description)) {
         check_key(&description.partition);
         check_key(&description.sort);
-        assert(description.write_units >= -1);
+        assert(description.read_units >= -1 && description.write_units >= -1);
         (void)dynamodb_explain_keys(&table, &description, 'S', 0, &error);
         check_sentence(&error);
     }

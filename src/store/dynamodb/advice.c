@@ -236,12 +236,16 @@ static ddblock_status explain_kms(const char *message, const struct dynamodb_sce
 
 /* Names the denied action and table, and the policy that would allow it. AWS's own message comes
  * last, because it may be cut. */
-static ddblock_status explain_denial(const struct dynamodb_reply *reply, const char *code,
+static ddblock_status explain_policy(const struct dynamodb_reply *reply, const char *code,
                                      const char *words, const struct dynamodb_scene *scene,
                                      ddblock_error *error)
 {
     const char *blamed = denial_policy(reply->message);
     const char *policy = blamed != NULL ? blamed : "a policy";
+    /* CreateTable with tags needs a second action. */
+    const char *action = strstr(reply->message, "to perform: dynamodb:TagResource") != NULL
+                             ? "TagResource"
+                             : scene->operation;
     char arn[ARN_SIZE];
 
     if (is_about_kms(reply->message)) {
@@ -261,7 +265,7 @@ static ddblock_status explain_denial(const struct dynamodb_reply *reply, const c
     if (strstr(reply->message, "explicit deny") != NULL) {
         return status_set(
             error, DDBLOCK_DENIED, "%s denies dynamodb:%s on %s%s explicitly: remove that (%s: %s)",
-            policy, scene->operation, arn,
+            policy, action, arn,
             scene->names_waiters ? ", or the attribute \"waiters\" for the queue," : "", code,
             words);
     }
@@ -269,7 +273,7 @@ static ddblock_status explain_denial(const struct dynamodb_reply *reply, const c
         return status_set(
             error, DDBLOCK_DENIED,
             "DynamoDB denies %s on table \"%s\"; %s must allow dynamodb:%s on %s%s%s (%s: %s)",
-            scene->operation, scene->table->name, policy, scene->operation, arn,
+            scene->operation, scene->table->name, policy, action, arn,
             scene->names_waiters ? " and, if it lists attributes, \"waiters\" for the queue" : "",
             condition_advice(scene), code, words);
     }
@@ -277,8 +281,30 @@ static ddblock_status explain_denial(const struct dynamodb_reply *reply, const c
                       "DynamoDB denies %s on table \"%s\"; this would allow it: "
                       "{\"Effect\":\"Allow\",\"Action\":\"dynamodb:%s\",\"Resource\":\"%s\"}%s "
                       "(%s: %s)",
-                      scene->operation, scene->table->name, scene->operation, arn,
-                      condition_advice(scene), code, words);
+                      scene->operation, scene->table->name, action, arn, condition_advice(scene),
+                      code, words);
+}
+
+static ddblock_status explain_denial(const struct dynamodb_reply *reply, const char *code,
+                                     const char *words, const struct dynamodb_scene *scene,
+                                     ddblock_error *error)
+{
+    if (dynamodb_fault_is_unusable_kms_key(reply)) {
+        return status_set(
+            error, DDBLOCK_DENIED,
+            "DynamoDB denies %s on table \"%s\", because its KMS key cannot be used (%s: %s)",
+            scene->operation, scene->table->name, code, words);
+    }
+    if (strstr(code, "MissingAuthenticationToken") != NULL) {
+        return status_set(error, DDBLOCK_DENIED,
+                          "%s on table \"%s\" arrived without a signature (%s): does a proxy drop "
+                          "the Authorization header?",
+                          scene->operation, scene->table->name, code);
+    }
+    if (dynamodb_fault_is_credentials(reply) || is_about_signature(code)) {
+        return explain_identity(code, scene, error);
+    }
+    return explain_policy(reply, code, words, scene, error);
 }
 
 /* ------------------------------------------------------------------ other errors */
@@ -356,9 +382,7 @@ ddblock_status dynamodb_explain_fault(const struct dynamodb_reply *reply,
                           reply->reason[0] != '\0' ? reason : code, scene->operation, table,
                           throttling_advice(reply));
     case DDBLOCK_DENIED:
-        return dynamodb_fault_is_credentials(reply) || is_about_signature(code)
-                   ? explain_identity(code, scene, error)
-                   : explain_denial(reply, code, words, scene, error);
+        return explain_denial(reply, code, words, scene, error);
     case DDBLOCK_NO_TABLE:
         return explain_no_table(scene, error);
     case DDBLOCK_UNAVAILABLE:
@@ -484,7 +508,7 @@ void dynamodb_explain_failure(const struct dynamodb_table *table,
     char partition_type = 0;
     char sort_type = 0;
 
-    if (error->status == DDBLOCK_WRONG_SCHEMA) {
+    if (error->status == DDBLOCK_WRONG_SCHEMA && table_description_has_keys(description)) {
         dynamodb_request_key_types(submission, &partition_type, &sort_type);
         (void)dynamodb_explain_keys(table, description, partition_type, sort_type, error);
     } else if (dynamodb_explain_status(table, description, error) == DDBLOCK_OK) {
