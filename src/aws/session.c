@@ -284,6 +284,11 @@ bool aws_session_credentials_refused(struct aws_session *session, uint64_t gener
     return generation != session->generation || session->refused;
 }
 
+bool aws_session_source_is_down(const struct aws_session *session)
+{
+    return status_is_retryable(session->failure.status);
+}
+
 const char *aws_session_url(const struct aws_session *session)
 {
     return session->url.origin;

@@ -50,6 +50,9 @@ uint64_t aws_session_generation(const struct aws_session *session);
  * they were asked a moment ago. */
 bool aws_session_credentials_refused(struct aws_session *session, uint64_t generation, bool urgent);
 
+/* True if the last request for credentials has failed for a reason that may pass. */
+bool aws_session_source_is_down(const struct aws_session *session);
+
 /* Returns the endpoint, such as "https://dynamodb.eu-west-1.amazonaws.com". It may change to the
  * account's endpoint when credentials arrive. */
 const char *aws_session_url(const struct aws_session *session);

@@ -19,6 +19,9 @@ struct aws_settings {
      * the credentials of the earlier store. */
     bool may_inherit;
     bool ignores_environment; /* see environment_is_ignored() */
+    /* The last credentials came from the instance's metadata service. Only the provider's thread
+     * uses this. */
+    bool uses_imds;
 };
 
 /* What a message says instead of "… is not set" if the environment is ignored. */

@@ -125,6 +125,27 @@ static bool may_insist(const struct step *step)
            pace_may_retry(machine->failures, machine->config.tries, step->event);
 }
 
+/* True if the replies so far show that others have every slot, or are ahead in the queue. */
+static bool was_last_seen_busy(const struct machine *machine)
+{
+    const struct record *seen = &machine->seen;
+    bool saw_every_slot = machine->untried == 0 || machine->observing;
+    bool is_ours = guid_set_find(&machine->mine, &seen->guid) != NULL;
+    bool has_holder = record_is_held(seen) && !seen->abandoned && !is_ours;
+
+    return saw_every_slot &&
+           (has_holder || seen->kind == RECORD_STRANGER || queue_ahead(machine) > 0);
+}
+
+/* Returns the result of a wait whose time is over. If its last request failed, that failure is the
+ * result, unless the lock was busy when last seen: a standby that repeats a timed wait relies on
+ * that to survive an outage. */
+static ddblock_status timeout_result(const struct machine *machine)
+{
+    return machine->failures == 0 || was_last_seen_busy(machine) ? DDBLOCK_NOT_ACQUIRED
+                                                                 : machine->last_failure;
+}
+
 /* Decides what to try after a delay. */
 void acquire_proceed(const struct step *step)
 {
@@ -150,18 +171,22 @@ static void acquire_failed(const struct step *step, ddblock_status status)
 {
     struct machine *machine = step->machine;
     bool outlasts_outage = machine->params.by_time && machine->contacted;
+    bool has_tries_left;
     bool exhausted;
 
     machine->failures++;
     machine->last_failure = status;
-    exhausted =
-        !outlasts_outage && !pace_may_retry(machine->failures, machine->config.tries, step->event);
+    has_tries_left = pace_may_retry(machine->failures, machine->config.tries, step->event);
+    machine->cut_off = !has_tries_left && machine->contacted && !was_last_seen_busy(machine);
+    exhausted = !has_tries_left && !outlasts_outage;
     if (exhausted && !machine->params.keep_trying) {
         acquire_give_up(step, status);
     } else if (timed_out(step) && !may_insist(step)) {
         acquire_give_up(step, machine->seen.kind == RECORD_UNKNOWN ? status : DDBLOCK_NOT_ACQUIRED);
     } else {
-        machine->persisting = machine->persisting || exhausted;
+        if (machine->params.keep_trying && (exhausted || machine->awaits_credentials)) {
+            machine->persisting = true;
+        }
         wait_delay(step, backoff(step));
     }
 }
@@ -240,7 +265,8 @@ static void acquire_unanswered(const struct step *step)
 {
     const struct outcome *outcome = step->event->outcome;
 
-    if (outcome->kind == OUTCOME_IN_DOUBT || status_is_retryable(outcome->status)) {
+    if (outcome->kind == OUTCOME_IN_DOUBT || status_is_retryable(outcome->status) ||
+        outcome->awaits_credentials) {
         acquire_failed(step, outcome->status);
     } else {
         acquire_give_up(step, outcome->status);
@@ -253,6 +279,7 @@ void acquire_reply(const struct step *step)
     const struct outcome *outcome = step->event->outcome;
 
     note_guid(step);
+    machine->awaits_credentials = outcome->awaits_credentials;
     if (machine->cancelled) {
         acquire_give_up(step, DDBLOCK_CANCELLED);
         return;
@@ -263,6 +290,7 @@ void acquire_reply(const struct step *step)
     }
     machine->contacted = true;
     machine->persisting = false;
+    machine->cut_off = false;
     machine->failures = 0;
     if (outcome->kind == OUTCOME_REFUSED && step->answered == REQUEST_TAKE_OVER) {
         machine->observing = false; /* the observed version is gone: start a new observation */
@@ -282,11 +310,11 @@ void acquire_reply(const struct step *step)
 
 /* True if the machine should remove its number from the queue as it gives up. It does not try after
  * a fault of the store or of the item, because that write would fail too. */
-static bool may_leave_queue(const struct machine *machine)
+static bool may_leave_queue(const struct machine *machine, ddblock_status status)
 {
     return machine->queue.joined &&
-           (machine->result == DDBLOCK_NOT_ACQUIRED || machine->result == DDBLOCK_CANCELLED ||
-            machine->result == DDBLOCK_DONE || machine->result == DDBLOCK_CROWDED);
+           (status == DDBLOCK_NOT_ACQUIRED || status == DDBLOCK_CANCELLED ||
+            status == DDBLOCK_DONE || status == DDBLOCK_CROWDED);
 }
 
 void acquire_give_up(const struct step *step, ddblock_status status)
@@ -299,6 +327,9 @@ void acquire_give_up(const struct step *step, ddblock_status status)
         machine->origin = DDBLOCK_ORIGIN_TAKEN_OVER;
         machine->origin_in_doubt = true;
     }
+    if (status == DDBLOCK_NOT_ACQUIRED && machine->awaits_credentials) {
+        status = machine->last_failure; /* refused credentials are never reported as a busy lock */
+    }
     if (machine->config.is_pause && machine->seen_is_pause) {
         /* A write in doubt may have replaced the earlier pause, so a release would end both. And it
          * is the store that has failed us: a pause never keeps another one out. */
@@ -307,15 +338,15 @@ void acquire_give_up(const struct step *step, ddblock_status status)
             status = machine->last_failure;
         }
     }
-    machine->result = status;
-    if (machine->mine.count == 0 && may_leave_queue(machine)) {
+    machine->result = status == DDBLOCK_NOT_ACQUIRED ? timeout_result(machine) : status;
+    if (machine->mine.count == 0 && may_leave_queue(machine, status)) {
         machine->giving_back = true;
         send_leave(step);
         return;
     }
     if (machine->mine.count == 0) {
         step->effects->notice = NOTICE_NOT_ACQUIRED;
-        step->effects->status = status;
+        step->effects->status = machine->result;
         machine_move(machine, STATE_ENDED);
         return;
     }

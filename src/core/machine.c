@@ -110,6 +110,9 @@ bool machine_may_overtake(const struct machine *machine, const struct machine *f
 
 ddblock_status machine_outage(const struct machine *machine)
 {
+    if (machine->awaits_credentials || machine->cut_off) {
+        return machine->last_failure;
+    }
     if (machine->contacted) {
         return DDBLOCK_OK;
     }

@@ -151,9 +151,14 @@ struct machine {
     struct instant timeout_at;
     struct instant attempt_end; /* when the current attempt ends; INSTANT_NEVER if not known yet */
     int64_t attempts_left;
-    uint32_t late;   /* how many writes were confirmed only after their lease had ended */
-    bool contacted;  /* the store has answered once */
-    bool persisting; /* without keep_trying, the acquisition would have failed by now */
+    uint32_t late;  /* how many writes were confirmed only after their lease had ended */
+    bool contacted; /* the store has answered once */
+    /* With keep_trying: the tries are used up or credentials are awaited, and the program can ask
+     * for the cause. */
+    bool persisting;
+    /* The store has answered without showing a busy lock, and has failed every try since. */
+    bool cut_off;
+    bool awaits_credentials; /* a copy from the last request's outcome */
     bool cancelled;
     bool never_first; /* it timed out in the wait list, without sending a request */
 
@@ -314,9 +319,10 @@ bool machine_is_out_of_the_way(const struct machine *machine);
  * "first") has found all slots taken. */
 bool machine_may_overtake(const struct machine *machine, const struct machine *first);
 
-/* Returns the acquisition's failure if it has used up its tries without any answer from the store,
- * and otherwise DDBLOCK_OK. Acquisitions that time out behind it in the wait list fail likewise. A
- * single failure does not count, or each isolated fault would fail all of them. */
+/* Returns the acquisition's failure if it has used up its tries and the lock was not busy when last
+ * seen, and otherwise DDBLOCK_OK. Acquisitions that time out behind it in the wait list fail
+ * likewise. A single failure does not count, or each isolated fault would fail all of them. Refused
+ * credentials count at once, because all of them would be refused too. */
 ddblock_status machine_outage(const struct machine *machine);
 
 /* Returns how many waiters were ahead of a fair acquisition in the item that it saw last. */

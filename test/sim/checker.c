@@ -292,6 +292,7 @@ bool checker_feed(struct checker *checker, const struct history_event *event)
     case HISTORY_ANSWER:
         learn(checker, event);
         check_look(checker, event);
+        checker_note_busy(checker, event);
         break;
     case HISTORY_NOTICE:
         checker->told_ns[event->actor] = event->at_ns;

@@ -77,6 +77,10 @@ struct acquisition {
     int64_t number;       /* with which it has tried to join the queue; 0: it has not */
     int64_t queued_ns;    /* since when that has been in the item; 0: it is not */
     uint64_t first_token; /* of the item, when it sent its first request */
+
+    uint32_t busy_items;      /* bit N: item N was busy when last seen */
+    bool last_request_failed; /* before it began to clean up */
+    bool cleans_up;           /* it has sent a RELEASE or a LEAVE */
 };
 
 /* A guid that was sent, and how long its sender may believe by it, counted from the first time. */
@@ -111,7 +115,7 @@ struct item {
 };
 
 struct violation {
-    int promise; /* 1 … 11; 0: none is broken */
+    int promise; /* 1 … 13; 0: none is broken */
     int64_t at_ns;
     uint32_t acquisition;
     const char *what;

@@ -212,6 +212,7 @@ void check_notice(struct checker *checker, const struct history_event *event)
     case NOTICE_NOT_ACQUIRED:
         check_given_up(checker, event);
         check_dead(checker, event);
+        check_busy(checker, event);
         check_queue_left(checker, event);
         break;
     case NOTICE_LOST:

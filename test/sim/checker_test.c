@@ -366,3 +366,21 @@ TEST(promise_7_once_per_period)
     EXPECT(7, "reported released, but its success is not marked", RUNS(0, 1), SUCCEEDS(10, 1),
            IS_TOLD(12, 1, ANSWERED(DDBLOCK_OK)));
 }
+
+#define GETS(at, n, ...)                                                                           \
+    {                                                                                              \
+        .at_ns = (at)*MS, .kind = HISTORY_ANSWER, .acquisition = (n), .actor = (n)-1, __VA_ARGS__  \
+    }
+#define GIVES_UP(at, n, result) IS_TOLD(at, n, .notice = NOTICE_NOT_ACQUIRED, .status = (result))
+
+TEST(promise_13_busy_means_busy)
+{
+    EXPECT(0, "", ASKS(0, 1), GETS(1, 1, .shown = SHOWN_HELD), GETS(2, 1, .failed = true),
+           GIVES_UP(3, 1, DDBLOCK_NOT_ACQUIRED));
+    EXPECT(0, "", ASKS(0, 1), GETS(1, 1, .shown = SHOWN_FREE), GETS(2, 1, .failed = true),
+           GIVES_UP(3, 1, DDBLOCK_THROTTLED));
+    EXPECT(13, "reported busy, but it was not when last seen", ASKS(0, 1),
+           GETS(1, 1, .shown = SHOWN_HELD), GETS(2, 1, .shown = SHOWN_FREE),
+           GETS(3, 1, .failed = true), GETS(4, 1, .write = WRITE_RELEASE),
+           GIVES_UP(5, 1, DDBLOCK_NOT_ACQUIRED));
+}

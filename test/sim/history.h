@@ -49,6 +49,14 @@ enum write_kind {
     WRITE_KINDS,
 };
 
+/* What an answer shows of the item. */
+enum shown {
+    SHOWN_NOTHING,
+    SHOWN_FREE,
+    SHOWN_QUEUE, /* it is free, but has waiters in its queue */
+    SHOWN_HELD,  /* or an item that is not a lock is in the way */
+};
+
 /* Where several may hold the lock at once, each has an item of its own. */
 enum { ITEMS_MAX = 3 };
 
@@ -94,6 +102,10 @@ struct history_event {
     uint64_t wanted_data;  /* WRITE: what the program wanted there when it was sent */
     bool by_wall_clocks; /* WRITE: the taker trusted wall clocks that differ. ACQUIRE: it may go by
                             wall clocks */
+
+    /* ANSWER */
+    bool failed; /* the request has failed, or is in doubt */
+    enum shown shown;
 
     /* NOTICE */
     enum notice notice;

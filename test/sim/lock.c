@@ -112,10 +112,27 @@ static void count_reply(struct sim_lock *lock, const struct effects *effects,
                              effects->notice == NOTICE_NONE;
 }
 
+static enum shown shown_by(const struct record *record)
+{
+    if (record->kind == RECORD_UNKNOWN) {
+        return SHOWN_NOTHING;
+    }
+    if (record_is_held(record) || record->kind == RECORD_STRANGER) {
+        return SHOWN_HELD;
+    }
+    return record->waiters.count > 0 ? SHOWN_QUEUE : SHOWN_FREE;
+}
+
 static void tell_answer(struct sim_lock *lock, const struct outcome *outcome)
 {
     struct foreign_guid fresh = foreign_guid_from(&lock->fresh);
-    struct history_event event = {.kind = HISTORY_ANSWER, .write = lock->write, .item = lock->item};
+    struct history_event event = {
+        .kind = HISTORY_ANSWER,
+        .write = lock->write,
+        .item = lock->item,
+        .failed = outcome->kind == OUTCOME_FAILED || outcome->kind == OUTCOME_IN_DOUBT,
+        .shown = shown_by(&outcome->record),
+    };
 
     if (lock->write == WRITE_LEAVE) {
         event.guid = 0; /* the acquisition is over, whatever the item says */

@@ -23,6 +23,7 @@ static const char *promise_text(int promise)
         "promise 10, pauses hold, is broken",
         "promise 11, deaths are reported, is broken",
         "promise 12, work resumes, is broken",
+        "promise 13, busy means busy, is broken",
     };
 
     return texts[promise];

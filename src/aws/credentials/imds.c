@@ -71,6 +71,11 @@ ddblock_status imds_find_url(const struct aws_settings *settings, struct url *re
     return status;
 }
 
+bool imds_is_source_of(const struct credentials *credentials)
+{
+    return strcmp(credentials->source, SOURCE) == 0;
+}
+
 static enum http_result request(struct imds *imds, const char *method, const char *path,
                                 const char *header, int tries, struct http_fetched *ret_reply,
                                 ddblock_error *error)
@@ -90,7 +95,7 @@ static enum http_result request(struct imds *imds, const char *method, const cha
 }
 
 /* Gets the token that every other request needs. If this request cannot be sent, the service is
- * taken to be absent. */
+ * taken to be absent, unless the last credentials came from it: then it has an outage. */
 static enum credentials_answer get_token(struct imds *imds, ddblock_error *error)
 {
     ddblock_error reason = {0};
@@ -100,12 +105,14 @@ static enum credentials_answer get_token(struct imds *imds, ddblock_error *error
                 FIRST_TRIES, &reply, &reason);
 
     if (result != HTTP_REPLIED) {
+        bool absent = result == HTTP_NOT_SENT && reason.status != DDBLOCK_NO_MEMORY &&
+                      !imds->settings->uses_imds;
+
         (void)status_set(error, reason.status, "%s%s", reason.message,
                          result == HTTP_IN_DOUBT
                              ? " (in a container, the instance's metadata hop limit must be 2)"
                              : "");
-        return result == HTTP_NOT_SENT && reason.status != DDBLOCK_NO_MEMORY ? CREDENTIALS_ABSENT
-                                                                             : CREDENTIALS_FAILED;
+        return absent ? CREDENTIALS_ABSENT : CREDENTIALS_FAILED;
     }
     if (reply.status == 403 || reply.status == 404) {
         (void)status_set(error, DDBLOCK_NO_CREDENTIALS,

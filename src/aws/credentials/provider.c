@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "aws/credentials/imds.h"
 #include "base/clock.h"
 #include "base/random.h"
 #include "base/status.h"
@@ -13,7 +14,7 @@
 #include "base/waker.h"
 
 struct provider {
-    const struct aws_settings *settings;
+    struct aws_settings *settings;
     provider_changed changed;
     void *changed_user;
     struct waker waker;
@@ -32,7 +33,7 @@ struct provider {
     ddblock_error failure;     /* for PROVIDER_FAILURE */
 };
 
-struct provider *provider_create(const struct aws_settings *settings)
+struct provider *provider_create(struct aws_settings *settings)
 {
     struct provider *provider = calloc(1, sizeof(*provider));
 
@@ -95,7 +96,9 @@ static void ask_source(struct provider *provider)
     struct instant began = clock_now();
 
     (void)pthread_mutex_unlock(&provider->mutex);
-    if (credentials_from_chain(provider->settings, &credentials, &failure) != CREDENTIALS_FOUND) {
+    if (credentials_from_chain(provider->settings, &credentials, &failure) == CREDENTIALS_FOUND) {
+        provider->settings->uses_imds = imds_is_source_of(credentials);
+    } else {
         credentials = NULL;
     }
     (void)pthread_mutex_lock(&provider->mutex);

@@ -23,7 +23,7 @@ enum provider_news {
 
 /* The settings must outlive the provider. Returns NULL if there is no memory. Does not start the
  * thread. */
-struct provider *provider_create(const struct aws_settings *settings);
+struct provider *provider_create(struct aws_settings *settings);
 
 /* Sets the function to call when provider_hear() has a new result. Call provider_notify() before
  * the first provider_ask(). */

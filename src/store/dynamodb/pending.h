@@ -12,6 +12,8 @@ struct pending_request {
                                DescribeTable is under way to explain why */
     /* The request was denied, and is now sent without its optional attributes. */
     bool was_refused;
+    /* It is parked until refused credentials have been replaced. */
+    bool awaits_credentials;
     uint64_t generation; /* of the credentials that signed it */
     int64_t skew_ms;     /* by how much the signature's clock was corrected */
     struct instant submitted_at;

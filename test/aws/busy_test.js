@@ -1,0 +1,90 @@
+/* busy_test.js - a wait that ends on a failed request is "busy" only if the lock was when last seen. The emulators
+ * never run out of capacity, so the proxy throttles. */
+"use strict";
+
+const assert = require("assert");
+const crypto = require("crypto");
+const { once } = require("events");
+const { describe, it } = require("node:test");
+
+const { errorReply, tap } = require("../support/wiretap");
+
+const ENDPOINT = process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT;
+const THROTTLED = errorReply("ProvisionedThroughputExceededException");
+
+/* Creates a table, and holds its lock "a". Returns the arguments that name the lock, and a function that releases it. */
+async function hold(t)
+{
+    const table = `busy-${crypto.randomUUID()}`;
+    const lock = `--table ${table} --lease 1m a`;
+    const { ddblock } = await tap(t, ENDPOINT, (operation, parameters, send) => send(parameters));
+
+    await ddblock(`table create ${table}`).ended;
+    const holder = ddblock(`run ${lock} -- cat`, { stdio: "pipe" });
+    const release = () =>
+    {
+        holder.stdin.end();
+        return holder.ended;
+    };
+
+    t.after(() => holder.kill("SIGKILL"));
+    holder.stdin.write("held\n");
+    await once(holder.stdout, "data");
+    return { lock, release };
+}
+
+/* Runs a waiter whose first request is answered. Then the holder releases, and the proxy lets only reads through. */
+async function waitForReleasedLock(t, options, failure)
+{
+    const { lock, release } = await hold(t);
+    let writes = 0;
+    const { ddblock } = await tap(t, ENDPOINT, async (operation, parameters, send) =>
+    {
+        if (operation !== "GetItem" && ++writes > 1)
+        {
+            return failure;
+        }
+        const reply = await send(parameters);
+
+        await release();
+        return reply;
+    });
+
+    return ddblock(`run ${options} --wait 6s --poll 100ms --conflict-exit-code 0 ${lock} -- true`).ended;
+}
+
+describe("a waiter", { skip: !ENDPOINT, concurrency: true }, () =>
+{
+    for (const options of ["--quiet", "--once-per 1h", "--limit 2", "--limit 2 --exclusive", "--also b"])
+    {
+        it(`reports throttling on a lock that is not busy, with ${options}`, async t =>
+        {
+            const { status, output } = await waitForReleasedLock(t, options, THROTTLED);
+
+            assert.equal(status, 69, output);
+            assert.match(output, /throttled/);
+        });
+    }
+
+    for (const [name, failure] of [["HTTP 503", { status: 503, body: "" }], ["a closed connection", null]])
+    {
+        it(`reports ${name} on a free lock`, async t =>
+        {
+            const { status, output } = await waitForReleasedLock(t, "--quiet", failure);
+
+            assert.equal(status, 69, output);
+        });
+    }
+
+    it("reports a busy lock if it last saw a holder", async t =>
+    {
+        const { lock } = await hold(t);
+        let polls = 0;
+        const { ddblock } = await tap(t, ENDPOINT, (operation, parameters, send) =>
+            operation === "GetItem" && ++polls > 1 ? THROTTLED : send(parameters));
+        const { status, output } = await ddblock(`run --wait 6s --poll 100ms ${lock} -- true`).ended;
+
+        assert.equal(status, 75, output);
+        assert.match(output, /the lock is held by .*the last request failed.*throttled/);
+    });
+});
