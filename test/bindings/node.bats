@@ -19,6 +19,6 @@ setup() {
     node_test stores show fallback idle
 }
 
-@test "node:test: many tenants, and polls through the program's own client" {
-    node_test tenants polling
+@test "node:test: many tenants, polls through the program's own client, and the options of a fork" {
+    node_test tenants polling fork-options
 }

@@ -2,8 +2,6 @@
 "use strict";
 
 const assert = require("assert");
-const fs = require("fs");
-const os = require("os");
 const path = require("path");
 const test = require("node:test");
 
@@ -12,14 +10,7 @@ const sdk3 = require("@aws-sdk/client-dynamodb");
 const { errorReply, tap } = require("../../../test/support/wiretap.js");
 const support = require("./support.js");
 
-/* A copy without the addon, beside the program's SDK. */
-const copy = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-node-"));
-for (const name of ["lib", "package.json", "install.js"])
-{
-    fs.cpSync(path.join(support.PACKAGE, name), path.join(copy, name), { recursive: true });
-}
-fs.symlinkSync(path.join(__dirname, "node_modules"), path.join(copy, "node_modules"));
-
+const copy = support.copyWithoutAddon();
 const bare = require(copy);
 const full = require(support.PACKAGE);
 
@@ -30,7 +21,6 @@ const warnings = [];
 
 process.on("warning", ({ name, message }) => name === "DdblockWarning" && warnings.push(message));
 test.before(() => support.createTable("locks", "SN"));
-test.after(() => fs.rmSync(copy, { recursive: true }));
 
 for (const [name, dynamodb] of Object.entries({
     "DocumentClient of SDK 2": support.documentClient(),

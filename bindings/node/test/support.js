@@ -6,7 +6,9 @@
 const assert = require("assert");
 const { spawn, spawnSync } = require("child_process");
 const crypto = require("crypto");
+const fs = require("fs");
 const http = require("http");
+const os = require("os");
 const path = require("path");
 const readline = require("readline");
 const test = require("node:test");
@@ -80,6 +82,20 @@ function item(table, Key)
 {
     return documentClient().get({ TableName: table, Key, ConsistentRead: true }).promise()
         .then(({ Item }) => Item);
+}
+
+/* Returns the path of a copy of the package without the addon, beside the program's SDK. It is removed after the tests. */
+function copyWithoutAddon()
+{
+    const copy = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-node-"));
+
+    for (const name of ["lib", "package.json", "install.js"])
+    {
+        fs.cpSync(path.join(PACKAGE, name), path.join(copy, name), { recursive: true });
+    }
+    fs.symlinkSync(path.join(__dirname, "node_modules"), path.join(copy, "node_modules"));
+    test.after(() => fs.rmSync(copy, { recursive: true }));
+    return copy;
 }
 
 /* Runs a program of the test's, as text; resolves to what it printed and how it ended. */
@@ -180,6 +196,6 @@ function sleep(ms)
 
 module.exports = {
     ENDPOINT, KEYS, MODULES, PACKAGE, ROOT,
-    createTable, documentClient, dropTable, item, mustEnd, place, run, runJest, sdk2, sleep, startProxy, startSilent,
-    together
+    copyWithoutAddon, createTable, documentClient, dropTable, item, mustEnd, place, run, runJest, sdk2, sleep,
+    startProxy, startSilent, together
 };

@@ -30,6 +30,14 @@ open.acquireLock("a", (error, lock) =>
     lock.release(failure => console.log(failure?.message));
 });
 
+new FailOpen({ store: fileStore("locks"), leaseDurationMs: 1e4, maximumDurationMs: 6e4, errorOnHeartbeatFailure: false })
+    .acquireLock("a", (_, lock) => lock.on("lockExpired", expiry =>
+    {
+        console.log(expiry.partitionID, expiry.sortID, expiry.elapsedMs - expiry.maximumDurationMs);
+        // @ts-expect-error: this event has no error
+        console.log(expiry.message);
+    }));
+
 async function work(): Promise<void>
 {
     const lock: Lock = await closed.acquireLock({ id: 1n, sort: Buffer.from("b") },
