@@ -140,7 +140,8 @@ class State
             return;
         }
         acquire(tell => this.#createImpl(config, { ...checked, next }, tell),
-            { sendsHeartbeats: config.heartbeatPeriodMs > 0, signal, pending: this.#pending }, callback);
+            { sendsHeartbeats: config.heartbeatPeriodMs > 0, isJob: isJob(options ?? {}), signal, pending: this.#pending },
+            callback);
     }
 
     async acquireAll(ids, options)
