@@ -7,6 +7,7 @@ const assert = require("assert");
 const crypto = require("crypto");
 const { once } = require("events");
 const fs = require("fs");
+const net = require("net");
 const path = require("path");
 const { describe, test } = require("node:test");
 const { setTimeout } = require("timers/promises");
@@ -103,6 +104,25 @@ function deleteItem(table)
 
 /* Each returns what the tool printed. Its key is a part of the message. */
 const TROUBLES = {
+    async "cannot reach"(table)
+    {
+        const server = net.createServer().listen(0, "127.0.0.1");
+
+        await once(server, "listening");
+        const closed = `http://127.0.0.1:${server.address().port}`;
+
+        await once(server.close(), "close");
+        return table.says("run --no-wait job -- true", { AWS_ENDPOINT_URL_DYNAMODB: closed });
+    },
+    "the lease ended": outage,
+    async "there was no reply"(table)
+    {
+        const holder = await table.hold("--lease 10s");
+
+        table.refusal = () => ({ status: 500, body: "{}" });
+        holder.stdin.end();
+        return (await holder.ended).output;
+    },
     "no recorded runs": table => table.says("jobs job"),
     async "minutes late"(table)
     {

@@ -15,8 +15,8 @@ function tablesOf(page)
             .map(line => line.replace(/\[(.*?)\]\(.*?\)|\*\*/g, "$1").split("|").slice(1, -1).map(cell => cell.trim())));
 }
 
-const [FEATURES, OTHER_DEFAULTS] = tablesOf("docs/languages.md");
-const DEFAULTS = [...OTHER_DEFAULTS, ...tablesOf("docs/waiting.md")[0]]; /* They have the same columns. */
+const [FEATURES, DEFAULTS] = tablesOf("docs/languages.md");
+const [WAITS] = tablesOf("docs/waiting.md");
 
 /* Every name in the language's column. */
 function namesOf(language)
@@ -31,4 +31,13 @@ function defaultOf(feature, language)
     return DEFAULTS.find(([name]) => name === feature)[column];
 }
 
-module.exports = { defaultOf, namesOf };
+/* How long the language waits in the situation that a column's heading names. */
+function waitOf(situation, language)
+{
+    const caller = language === "C" ? "`ddblock_acquire`" : language;
+    const column = WAITS[0].findIndex(heading => heading.includes(situation));
+
+    return WAITS.find(([name]) => name.includes(caller))[column];
+}
+
+module.exports = { defaultOf, namesOf, waitOf };

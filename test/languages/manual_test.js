@@ -8,7 +8,7 @@ const fs = require("fs");
 const path = require("path");
 const { test } = require("node:test");
 
-const { defaultOf, namesOf } = require("./manual.js");
+const { defaultOf, namesOf, waitOf } = require("./manual.js");
 const { scenario } = require("./stage.js");
 const { DDBLOCK, ROOT } = require("../support/tool");
 
@@ -99,12 +99,12 @@ scenario("the default wait", { stores: ["table"] }, async (stage, language, othe
     const holder = await stage.holder(other, { lease: 3000, heartbeat: 300 });
     const waiter = stage.start(language);
 
-    if (defaultOf("wait", language) === "two attempts")
+    if (waitOf("busy lock", language) === "two attempts")
     {
         await waiter.refused("NOT_ACQUIRED");
         return;
     }
-    assert.equal(defaultOf("wait", language), "forever");
+    assert.equal(waitOf("busy lock", language), "forever");
     await stage.start("C", { wait: 7000 }).refused("NOT_ACQUIRED"); /* longer than two attempts */
     await holder.finish();
     await waiter.finish();
