@@ -14,7 +14,7 @@ setup() {
 }
 
 @test "README: it installs and compiles with the lines of install.md, which other tests run" {
-    diff <(block README.md 'sudo cmake' | sed -n 's/^\$ sudo /# /p') <(block docs/install.md 'apt-get install gcc' | tail -n 1)
+    diff <(block README.md 'sudo cmake' | sed 's/^\$ sudo /# /') <(block docs/install.md 'apt-get install gcc')
     diff <(block README.md 'pkg-config --cflags' | grep ' cc ') <(block docs/install.md 'pkg-config --cflags')
     [ -n "$(block README.md 'pkg-config --cflags')" ]
 }
@@ -107,8 +107,9 @@ measured() {
     version=$(grep -oP '"dynalite": "\K[^"]+' "$ROOT/test/npm/package.json")
     block README.md dynalite sh | grep " dynalite@$version$"
     # The emulator takes a free port here, and ends as soon as it listens.
-    block README.md dynalite sh | sed '1d; s/8000\(.*\))/0\1, function () { console.log(this.address().address); this.close(); })/' >start
-    [ "$(NODE_PATH=$ROOT/test/npm/node_modules sh start)" = 127.0.0.1 ]
+    block README.md dynalite sh |
+        sed '1d; s/8000\(.*)\)/0\1.on("listening", function () { console.log(this.address().address); this.close(); })/' >start
+    [ "$(NODE_PATH=$ROOT/test/npm/node_modules sh start)" = $'ready\n127.0.0.1' ]
     [ -e "$ROOT/build/release/src/libddblock.a" ] ||
         skip 'there is no release build: cmake --preset release'
     [ -n "${DDBLOCK_TEST_DYNALITE_ENDPOINT:-}" ] || skip 'there is no dynalite'

@@ -57,3 +57,8 @@ quoted() {
     run -0 sh -c "$(quoted 'ddblock jobs')"
     [[ ${lines[1]} =~ ^report\ +ok ]]
 }
+
+@test "doctor accepts the table" {
+    run -0 sh -c "$(quoted 'ddblock doctor')"
+    [ -n "$output" ]
+}
