@@ -10,11 +10,9 @@ trap 'rm -rf "$dir"' EXIT
 {
     cat <<'C'
 #include <ddblock/ddblock.h>
-#include <stdbool.h>
 void start_work(void *user, uint64_t token);
 void abort_work(void *user, const char *why);
 void forget(void *user, ddblock_status status);
-void write_resource(uint64_t token);
 void repair_after(const char *owner, uint64_t token);
 void complain(const char *message);
 C
