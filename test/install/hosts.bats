@@ -110,6 +110,6 @@ C
         'const char *sqlite3_libversion(void) { return "3.36.0"; }' >old_sqlite.c
     compile file old_sqlite.c
     run -1 ./file
-    [ "$output" = 'lock files need SQLite 3.37 or later, but this program uses SQLite 3.36.0' ]
+    [ "$output" = 'open: lock files need SQLite 3.37 or later, but this program uses SQLite 3.36.0' ]
     [ ! -e locks ]
 }
