@@ -142,6 +142,17 @@ missing_for_release_tests() {
     missing_for_python
 }
 
+# … and those that scripts/test-on-aws needs.
+missing_for_live_tests() {
+    missing_for_bench
+    has_library cmocka || echo libcmocka-dev
+    has_node || echo nodejs npm
+    has_bats || echo bats
+    has_command python3 || echo python3 # these two are for the watchdog
+    has_command ps || echo procps
+    [ -e /usr/share/zoneinfo/Europe/Berlin ] || echo tzdata
+}
+
 # … and those that fuzzing needs.
 missing_for_fuzzing() {
     missing_for_bench # one target compares with jansson

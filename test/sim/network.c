@@ -4,8 +4,8 @@
 #include "sim/memory.h"
 #include "sim/programs/fleet.h"
 
-/* "In most cases, a request must reach AWS within five minutes of the time stamp in the request"
- * (Signature Version 4). Later ghosts, which no sweep would remove, are not simulated. */
+/* A ghost arrives within five minutes, as pace_ghost_life() reckons. Later ones, which no sweep
+ * would remove, are not simulated. */
 #define SIGNATURE_NS (INT64_C(300000) * MS_NS)
 
 void network_finish(struct network *network)
