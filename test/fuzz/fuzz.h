@@ -3,6 +3,7 @@
 #ifndef TEST_FUZZ_FUZZ_H
 #define TEST_FUZZ_FUZZ_H
 
+#undef NDEBUG /* The targets check their properties with assert, in every type of build. */
 #include <assert.h>
 #include <stdlib.h>
 
