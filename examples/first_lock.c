@@ -5,8 +5,8 @@
 #include <stdio.h>
 
 #define LEASE_MS 10000 /* If this process dies, others get the lock after this long. */
-#define WAIT_MS 15000  /* How long to wait for the lock, or DDBLOCK_FOREVER. */
-#define STEP_MS 2000   /* The longest that one step of the work takes. */
+#define WAIT_MS  15000 /* How long to wait for the lock, or DDBLOCK_FOREVER. */
+#define STEP_MS  2000  /* The longest that one step of the work takes. */
 
 static_assert(LEASE_MS >= 3 * STEP_MS, "the lease, in milliseconds, must last several steps");
 

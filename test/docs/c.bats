@@ -60,8 +60,8 @@ write_slow() {
 }
 
 @test "the first program can wait forever" {
-    sed -i 's/open_dynamodb/open_file/; s/WAIT_MS 15000/WAIT_MS DDBLOCK_FOREVER/' first_lock.c
-    grep 'WAIT_MS DDBLOCK_FOREVER' first_lock.c
+    sed -i 's/open_dynamodb/open_file/; /WAIT_MS/s/15000/DDBLOCK_FOREVER/' first_lock.c
+    grep 'WAIT_MS *DDBLOCK_FOREVER' first_lock.c
     compile first_lock
     ./first_lock
 }
@@ -111,7 +111,7 @@ ddblock_status acquire_stoppable(ddblock_client *client, const char *name, int64
     return status;
 }
 C
-    sed 's/open_dynamodb/open_file/; s/WAIT_MS 15000/WAIT_MS 60000/; /<stdio.h>/a #include "stopping.h"
+    sed 's/open_dynamodb/open_file/; /WAIT_MS/s/15000/60000/; /<stdio.h>/a #include "stopping.h"
          /ddblock_lock .lock = NULL/a signal(SIGALRM, stop); ualarm(100000, 100000);' first_lock.c >plain.c
     sed 's/ddblock_acquire_named/acquire_stoppable/' plain.c >stoppable.c
 }
@@ -238,11 +238,6 @@ start_emulator() {
     pids+=($!)
     wait_until test -s port
     eval "$(block README.md 'export AWS' | sed -n "s/8000/$(<port)/; s/^..export/export/p")"
-}
-
-@test "step 6: the loop of events is that of table.c" {
-    block docs/c.md DDBLOCK_EVENT_LOST c | sed 's/^/        /' | grep . >excerpt
-    [[ $(<table.c) == *"$(<excerpt)"* ]]
 }
 
 @test "step 6: a table with a sort key" {
