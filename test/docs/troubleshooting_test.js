@@ -1,6 +1,6 @@
 /* troubleshooting_test.js - causes each trouble of docs/troubleshooting.md on the main emulator, and checks that the tool
- * prints the message that the page has as its heading, and that the page's remedy works. No emulator has IAM, so a
- * proxy stands in for its denials. */
+ * or a C program prints the message that the page has as its heading, and that the page's remedy works. No emulator has
+ * IAM, so a proxy stands in for its denials. */
 "use strict";
 
 const assert = require("assert");
@@ -12,6 +12,7 @@ const path = require("path");
 const { describe, test } = require("node:test");
 const { setTimeout } = require("timers/promises");
 
+const { Actor } = require("../languages/actor");
 const { DDBLOCK, ROOT, start, wallClockAhead } = require("../support/tool");
 const { errorReply, tap } = require("../support/wiretap");
 
@@ -58,6 +59,15 @@ async function newTable(t)
         holder.kill("SIGKILL");
         await holder.ended;
     };
+    /* Starts a C program whose table stops working once it has the lock. */
+    table.cutOffProgram = async () =>
+    {
+        const program = new Actor(t, "C", ["job"], { ...env, table: name, lease: 6000 });
+
+        await program.held();
+        table.refusal = () => ({ status: 500, body: "{}" });
+        return program;
+    };
     /* Repeats a command until its output matches. */
     table.saysSoon = async (line, pattern) =>
     {
@@ -102,7 +112,7 @@ function deleteItem(table)
         "-d", body, `${ENDPOINT}/`]).ended.then(({ output }) => output);
 }
 
-/* Each returns what the tool printed. Its key is a part of the message. */
+/* Each returns what was printed. Its key is a part of the message. */
 const TROUBLES = {
     async "cannot reach"(table)
     {
@@ -114,14 +124,18 @@ const TROUBLES = {
         await once(server.close(), "close");
         return table.says("run --no-wait job -- true", { AWS_ENDPOINT_URL_DYNAMODB: closed });
     },
-    "the lease ended": outage,
+    async "the lease ended"(table)
+    {
+        const program = await table.cutOffProgram();
+
+        await program.lost();
+        return program.finish("release", "LOST");
+    },
     async "there was no reply"(table)
     {
-        const holder = await table.hold("--lease 10s");
+        const program = await table.cutOffProgram();
 
-        table.refusal = () => ({ status: 500, body: "{}" });
-        holder.stdin.end();
-        return (await holder.ended).output;
+        return program.finish("release", "IN_DOUBT");
     },
     "no recorded runs": table => table.says("jobs job"),
     async "minutes late"(table)
@@ -271,7 +285,7 @@ function patternOf(message)
     return new RegExp(message.replace(/[.*+?^${}()|[\]\\]/g, "\\$&").replaceAll("…", ".+"));
 }
 
-describe("the tool prints", { concurrency: 4, skip: !ENDPOINT && "DDBLOCK_TEST_DYNAMODB_ENDPOINT is not set" }, () =>
+describe("ddblock says", { concurrency: 4, skip: !ENDPOINT && "DDBLOCK_TEST_DYNAMODB_ENDPOINT is not set" }, () =>
 {
     for (const message of MESSAGES)
     {
