@@ -1,8 +1,8 @@
 /* handle.h - the program's handle for one acquisition of one lock.
  *
- * The thread that runs the loop steps the handle's tasks, which publish their results (task.c). The
- * program's threads read those results under the engine's mutex (query.c), and send commands to the
- * tasks with engine_post. */
+ * The thread that runs the loop steps the handle's tasks (task.c), which publish their results
+ * (publish.c). The program's threads read those results under the engine's mutex (query.c), and
+ * send commands to the tasks with engine_post. */
 #ifndef ENGINE_LOCK_HANDLE_H
 #define ENGINE_LOCK_HANDLE_H
 

@@ -57,4 +57,8 @@ void lock_task_set_timeout(struct lock_task *task, struct duration timeout);
  * until the task ends. */
 void lock_task_post(struct lock_task *task, unsigned post);
 
+/* Passes the task's state on to its handle, and wakes the program if that state has changed. For a
+ * writer's slot, it always updates the writer's combined view. With the mutex held. */
+void lock_task_notify(struct lock_task *task, enum notice notice, bool changed);
+
 #endif
