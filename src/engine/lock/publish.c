@@ -13,14 +13,14 @@
 #include "engine/loop/call.h"
 #include "engine/report/messages.h"
 
-static bool has_failed(const struct store_reply *reply)
+static bool is_failure(const struct store_reply *reply)
 {
     return reply != NULL &&
            (reply->outcome.kind == OUTCOME_FAILED || reply->outcome.kind == OUTCOME_IN_DOUBT);
 }
 
-/* True if the lease's end left the last heartbeat too little time. Even a healthy store may need
- * half a second, but whoever chooses a short lease expects a reply within a fifth of it. */
+/* True if the last heartbeat's timeout was too short to blame the store: under 500 ms, which even a
+ * healthy store may need, and under a fifth of the lease. */
 static bool was_cut_short(const struct lock_task *task)
 {
     int32_t time_ms = task->task.timed_out_ms;
@@ -28,28 +28,28 @@ static bool was_cut_short(const struct lock_task *task)
     return time_ms >= 0 && time_ms < 500 && time_ms < task->machine.config.lease_ms / 5;
 }
 
-/* Remembers the message of a failed request. A successful renewal clears it, so that an old failure
- * is not blamed for trouble hours later. A heartbeat that was cut short says nothing about the
- * store, so it does not hide an earlier failure. */
-static void keep_failure(struct lock_task *task, const struct store_reply *reply)
+/* Saves the message of a failed request. A successful renewal clears it, so that an old failure is
+ * not blamed for trouble hours later. A heartbeat that was cut short says nothing about the store,
+ * so it does not hide an earlier failure. Takes the mutex. */
+static void save_failure(struct lock_task *task, const struct store_reply *reply)
 {
     bool recovered = task->machine.state == STATE_HELD && task->machine.failures == 0;
 
-    if (has_failed(reply) && was_cut_short(task) && task->failure != NULL) {
+    if (is_failure(reply) && was_cut_short(task) && task->failure != NULL) {
         return;
     }
-    if (has_failed(reply) || (recovered && task->failure != NULL)) {
+    if (is_failure(reply) || (recovered && task->failure != NULL)) {
         (void)pthread_mutex_lock(&task->lock->engine->mutex);
         free(task->failure);
-        task->failure = has_failed(reply) ? strdup(reply->message) : NULL;
+        task->failure = is_failure(reply) ? strdup(reply->message) : NULL;
         (void)pthread_mutex_unlock(&task->lock->engine->mutex);
     }
 }
 
-/* Remembers the other holder that the machine has seen. If our run is skipped because the job is
+/* Publishes the other holder that the machine has seen. If our run is skipped because the job is
  * already done, that is the holder that did the job. Returns true if that holder is new, or has
- * changed the item since it was last remembered. With the mutex held. */
-static bool keep_holder(struct lock_task *task, const struct store_reply *reply)
+ * changed the item since it was last published. */
+static bool publish_holder(struct lock_task *task, const struct store_reply *reply)
 {
     const struct record *seen = &task->machine.seen;
     bool held = record_is_held(seen) || seen->kind == RECORD_STRANGER;
@@ -88,27 +88,24 @@ static bool is_first_dead_holder(const struct lock_task *task)
            record_liveness(&task->holder->record, wall_ms) == LIVENESS_ALIVE;
 }
 
-/* True if the holder that was just seen is the one to report to the program. With several slots,
- * only one slot's holder is reported, so that the answer does not keep changing. When a slot's
- * holder looks dead or is being taken over, that holder is reported from then on. With the mutex
- * held. */
-static bool is_to_be_told(struct lock_task *task, const struct effects *effects)
+/* Of several slots, only one has its holder reported, so that the answer does not keep changing.
+ * That is the first slot that was seen held, until another one is being taken over or has the first
+ * holder that looks dead. */
+static void choose_reported_slot(struct lock_task *task, const struct effects *effects)
 {
-    uint8_t slot = task->machine.seen_slot;
-
     if (task->task.limit == 1 || task->holder == NULL ||
         effects->request.kind == REQUEST_TAKE_OVER || is_first_dead_holder(task)) {
-        task->holder_slot = slot;
+        task->holder_slot = task->machine.seen_slot;
     }
-    return task->holder_slot == slot;
 }
 
 /* Publishes the token and the origin of a lock that was just acquired. The earlier holder is kept
  * only if the lock was taken over from it, or if one pause has replaced another, which the tool
- * reports. With the mutex held. */
-static void keep_acquisition(struct lock_task *task)
+ * reports. */
+static void publish_acquisition(struct lock_task *task)
 {
     atomic_store_explicit(&task->view.token, task->machine.token, memory_order_release);
+    task->take_over_at = INSTANT_NEVER;
     task->origin = task->machine.origin;
     if (task->origin == DDBLOCK_ORIGIN_TAKEN_OVER) {
         task->previous = task->holder;
@@ -120,15 +117,13 @@ static void keep_acquisition(struct lock_task *task)
     task->holder = NULL;
 }
 
-/* With the mutex held. */
-static void keep_take_over(struct lock_task *task, enum notice notice)
+/* Publishes when the lock can be taken over from the reported holder. */
+static void publish_take_over_time(struct lock_task *task, enum notice notice)
 {
     const struct machine *machine = &task->machine;
 
-    if (notice == NOTICE_ACQUIRED) {
-        task->take_over_at = INSTANT_NEVER;
-    } else if (task->task.limit > 1 && !machine->observing) {
-        /* The machine is moving to another slot, but still has the time of the one that it saw. */
+    if (task->task.limit > 1 && !machine->observing) {
+        /* The machine is moving to another slot, but take_over_at still belongs to seen_slot. */
         if (machine->state < STATE_HELD && machine->slot != machine->seen_slot &&
             machine->seen_slot != 0) {
             task->take_over_at = machine->take_over_at;
@@ -138,8 +133,8 @@ static void keep_take_over(struct lock_task *task, enum notice notice)
     }
 }
 
-/* Publishes the place in the queue, and returns true if it has changed. With the mutex held. */
-static bool keep_place(struct lock_task *task)
+/* Publishes the place in the queue, and returns true if it has changed. */
+static bool publish_queue_place(struct lock_task *task)
 {
     const struct machine *machine = &task->machine;
     int32_t before = task->place;
@@ -151,9 +146,9 @@ static bool keep_place(struct lock_task *task)
     return task->place != before;
 }
 
-/* Publishes the deadline and the heartbeat counters. Returns true if the deadline moved, a request
- * failed, or a heartbeat was withheld. With the mutex held. */
-static bool keep_renewal(struct lock_task *task, const struct store_reply *reply)
+/* Publishes the deadline and the heartbeat counters. Wakes the waiting calls if the deadline moved,
+ * a request failed, or a heartbeat was withheld. */
+static void publish_renewal(struct lock_task *task, const struct store_reply *reply)
 {
     struct instant deadline = machine_deadline(&task->machine);
     int64_t before_ns = atomic_load_explicit(&task->view.deadline_ns, memory_order_relaxed);
@@ -164,17 +159,55 @@ static bool keep_renewal(struct lock_task *task, const struct store_reply *reply
         atomic_store_explicit(&task->view.deadline_ns, deadline.ns, memory_order_release);
         task->view.renewals++;
     }
-    if (has_failed(reply)) {
+    if (is_failure(reply)) {
         task->view.renewals_failed++;
         task->view.renewal_status = reply->outcome.status;
     }
     task->view.renewals_withheld = task->machine.withheld_count;
-    return moved || withheld || has_failed(reply);
+    if (moved || withheld || is_failure(reply)) {
+        calls_wake(task->lock->calls);
+    }
 }
 
 static bool is_persisting(const struct lock_task *task)
 {
     return task->machine.persisting && task->machine.state < STATE_HELD;
+}
+
+/* Returns true if the flag has changed. */
+static bool publish_persisting(struct lock_task *task)
+{
+    bool before = task->persisting;
+
+    task->persisting = is_persisting(task);
+    return task->persisting != before;
+}
+
+/* Publishes everything about the step. Returns true if the program should be notified. */
+static bool publish_step(struct lock_task *task, const struct effects *effects,
+                         const struct store_reply *reply, const ddblock_error *cause)
+{
+    bool changed = effects->notice != NOTICE_NONE;
+
+    if (task->job != NULL) {
+        lock_job_step(task, &effects->request, reply);
+    }
+    choose_reported_slot(task, effects);
+    if (effects->notice == NOTICE_ACQUIRED) {
+        publish_acquisition(task);
+    } else if (task->holder_slot == task->machine.seen_slot) {
+        changed |= publish_holder(task, reply);
+        publish_take_over_time(task, effects->notice);
+    }
+    changed |= publish_queue_place(task);
+    changed |= publish_persisting(task);
+    if (effects->notice == NOTICE_NOT_ACQUIRED && effects->status == DDBLOCK_NOT_ACQUIRED) {
+        task->gave_up_on_dead = blames_dead_holder(&task->machine);
+    }
+    view_keep_cause(&task->view, cause);
+    view_apply(&task->view, effects->notice, effects->status);
+    publish_renewal(task, reply);
+    return changed;
 }
 
 /* Returns the data of the item that the machine has seen last, or NULL. */
@@ -189,8 +222,9 @@ static const struct item_data *seen_data(const struct lock_task *task,
     return task->holder != NULL && task->holder->record.token == token ? &task->holder->data : NULL;
 }
 
-static void explain(const struct lock_task *task, const struct effects *effects,
-                    const struct store_reply *reply, ddblock_error *cause)
+/* Sets cause if the step has bad news for the program, and otherwise leaves it alone. */
+static void explain_step(const struct lock_task *task, const struct effects *effects,
+                         const struct store_reply *reply, ddblock_error *cause)
 {
     const struct machine *machine = &task->machine;
     const char *failure = task->failure != NULL ? task->failure : "";
@@ -230,7 +264,8 @@ static void explain(const struct lock_task *task, const struct effects *effects,
 
 /* Logs a take-over whose acquisition was then given up. The next holder will find the lock
  * released, so only we can report that the previous holder died. */
-static void log_if_given_up(const struct lock_task *task, enum notice notice, bool slot_given_up)
+static void log_if_given_up(const struct lock_task *task, enum notice notice,
+                            bool never_given_to_program)
 {
     if (task->machine.origin != DDBLOCK_ORIGIN_TAKEN_OVER) {
         return;
@@ -239,7 +274,7 @@ static void log_if_given_up(const struct lock_task *task, enum notice notice, bo
         /* The acquisition ended while it waited for settle_ms after the take-over, or while the
          * take-over was in doubt. */
         lock_log_given_up(task, task->holder);
-    } else if (notice == NOTICE_RELEASED && slot_given_up) {
+    } else if (notice == NOTICE_RELEASED && never_given_to_program) {
         lock_log_given_up(task, task->previous);
     }
 }
@@ -250,40 +285,20 @@ void lock_publish(struct task *base, const struct effects *effects, const struct
     struct ddblock_lock *lock = task->lock;
     ddblock_error cause = {.status = DDBLOCK_OK};
     bool changed;
-    bool told;
-    bool slot_given_up;
+    bool never_given_to_program;
 
-    keep_failure(task, reply);
-    explain(task, effects, reply, &cause);
+    save_failure(task, reply);
+    explain_step(task, effects, reply, &cause);
     (void)pthread_mutex_lock(&lock->engine->mutex);
-    if (task->job != NULL) {
-        lock_job_step(task, &effects->request, reply);
-    }
-    told = is_to_be_told(task, effects);
-    changed = effects->notice != NOTICE_ACQUIRED && told && keep_holder(task, reply);
-    if (effects->notice == NOTICE_ACQUIRED || told) {
-        keep_take_over(task, effects->notice);
-    }
-    changed = keep_place(task) || task->persisting != is_persisting(task) || changed;
-    task->persisting = is_persisting(task);
-    if (effects->notice == NOTICE_ACQUIRED) {
-        keep_acquisition(task);
-    } else if (effects->notice == NOTICE_NOT_ACQUIRED && effects->status == DDBLOCK_NOT_ACQUIRED) {
-        task->gave_up_on_dead = blames_dead_holder(&task->machine);
-    }
-    view_keep_cause(&task->view, &cause);
-    view_apply(&task->view, effects->notice, effects->status);
-    if (keep_renewal(task, reply)) {
-        calls_wake(lock->calls);
-    }
-    slot_given_up = lock->view->acquired != DDBLOCK_OK;
-    lock_task_notify(task, effects->notice, changed || effects->notice != NOTICE_NONE);
+    changed = publish_step(task, effects, reply, &cause);
+    never_given_to_program = lock->view->acquired != DDBLOCK_OK; /* as with a failed writer */
+    lock_task_notify(task, effects->notice, changed);
     (void)pthread_mutex_unlock(&lock->engine->mutex);
     /* Logging calls the program's code, which may be slow. So do it without the mutex, and after
-     * waking the waiting calls. The task stays valid until ended(). */
+     * waking the waiting calls. The task stays valid until the loop ends it. */
     lock_log_notice(task, effects, &cause);
     lock_log_trouble(task);
-    log_if_given_up(task, effects->notice, slot_given_up);
+    log_if_given_up(task, effects->notice, never_given_to_program);
     if (effects->notice != NOTICE_NONE) {
         prefetch_leave(task->prefetch);
         task->prefetch = NULL;
