@@ -42,7 +42,7 @@ struct item_data *lock_data_create(const void *data, size_t size, ddblock_error 
     return created;
 }
 
-void lock_data_take(struct lock_task *task)
+void lock_data_use_latest(struct lock_task *task)
 {
     if (task->next_data != NULL) {
         free(task->task.data);

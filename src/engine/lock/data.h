@@ -14,7 +14,7 @@ struct item_data *lock_data_create(const void *data, size_t size, ddblock_error 
 
 /* Puts the program's latest data into the next request. Only the thread that runs the loop calls
  * this, with the mutex held and while the task has no request under way. */
-void lock_data_take(struct lock_task *task);
+void lock_data_use_latest(struct lock_task *task);
 
 /* Implements ddblock_lock_set_data. */
 ddblock_status lock_set_data(struct ddblock_lock *lock, const void *data, size_t size,
