@@ -373,7 +373,9 @@ ddblock_status client_release_all(struct ddblock_client *client, int64_t timeout
         in_time = call_wait(client->engine, &client->calls, end);
     }
     for (struct ddblock_lock *lock = client->locks; lock != NULL; lock = lock->next_lock) {
-        lock->overdue = lock->overdue || (timeout_ms > 0 && is_unanswered(lock));
+        if (timeout_ms > 0 && is_unanswered(lock)) {
+            lock->overdue = true;
+        }
     }
     status = judge_all(client, error);
     (void)pthread_mutex_unlock(mutex);

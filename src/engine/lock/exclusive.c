@@ -87,8 +87,9 @@ static void start_slots(struct ddblock_lock *writer, uint32_t last)
     struct duration left = instant_until(clock_now(), state->timeout_at);
 
     while (state->started < last) {
-        struct lock_task *slot = &writer->tasks[state->started++];
+        struct lock_task *slot = &writer->tasks[state->started];
 
+        state->started++;
         lock_task_set_timeout(slot, left);
         lock_task_post(slot, POST_START);
     }
@@ -232,7 +233,13 @@ static int badness(const struct lock_task *slot)
 static struct summary summarise(const struct ddblock_lock *writer)
 {
     const struct exclusive *state = writer->exclusive;
-    struct summary all = {&writer->tasks[0], INT64_MAX, 0, 0, true, true, true};
+    struct summary all = {
+        .worst = &writer->tasks[0],
+        .deadline_ns = INT64_MAX,
+        .renewed = true,
+        .answered = true,
+        .ended = true,
+    };
 
     for (uint32_t i = 0; i < state->started; i++) {
         struct lock_task *slot = &writer->tasks[i];

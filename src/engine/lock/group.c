@@ -107,9 +107,10 @@ static ddblock_status prepare(const struct ddblock_group *group, size_t place,
 /* With the mutex held. */
 static void start_next(struct ddblock_group *group)
 {
-    struct ddblock_lock *lock = group->members[group->started++].lock;
+    struct ddblock_lock *lock = group->members[group->started].lock;
 
     assert(lock != NULL);
+    group->started++;
     group->acquiring = true;
     lock->group = group;
     lock_launch_within(lock, instant_until(clock_now(), group->end));
@@ -221,19 +222,22 @@ static ddblock_status advance(struct ddblock_group *group, ddblock_error *error)
 {
     ddblock_status status = view_outcome(group->members[group->held].lock->view, error);
     bool more = status == DDBLOCK_OK && group->held + 1 < group->count;
+    size_t must_be_held = more ? group->held + 1 : group->held;
 
     group->current = group->held;
     group->retry = status == DDBLOCK_UNAVAILABLE || status == DDBLOCK_THROTTLED;
     if (status != DDBLOCK_OK && status != DDBLOCK_PENDING) {
         return status;
     }
-    for (size_t i = 0; i < group->held + more; i++) {
+    for (size_t i = 0; i < must_be_held; i++) {
         if (ddblock_lock_remaining_ms(group->members[i].lock) == 0) {
             group->current = i;
             return status_set(error, DDBLOCK_LOST, "it was lost before all others were acquired");
         }
     }
-    group->held += status == DDBLOCK_OK;
+    if (status == DDBLOCK_OK) {
+        group->held++;
+    }
     if (!more) {
         return status;
     }
@@ -253,7 +257,10 @@ ddblock_status group_wait(struct ddblock_group *group, int64_t timeout_ms, ddblo
     if (engine_is_forked(engine)) {
         return engine_forked_error(error);
     }
-    if (group->retry && (status = restart(group, error)) != DDBLOCK_OK) {
+    if (group->retry) {
+        status = restart(group, error);
+    }
+    if (status != DDBLOCK_OK) {
         return status;
     }
     (void)pthread_mutex_lock(&engine->mutex);
@@ -267,7 +274,9 @@ ddblock_status group_wait(struct ddblock_group *group, int64_t timeout_ms, ddblo
         if (status != DDBLOCK_PENDING || !in_time) {
             break;
         }
-        in_time = group->held != before || call_wait(engine, &group->calls, end);
+        if (group->held == before) {
+            in_time = call_wait(engine, &group->calls, end);
+        }
     }
     (void)pthread_mutex_unlock(&engine->mutex);
     return status;
@@ -326,8 +335,11 @@ void group_close(struct ddblock_group *group, struct ddblock_lock *ret_locks[])
 {
     struct ddblock_client *client = group->client;
     bool forked = engine_is_forked(client->engine);
-    size_t acquired = forked ? 0 : stop(group);
+    size_t acquired = 0;
 
+    if (!forked) {
+        acquired = stop(group);
+    }
     for (size_t i = 0; i < acquired && group->held < group->count; i++) {
         log_given_up(group->members[i].lock);
     }

@@ -92,7 +92,10 @@ int ddblock_lock_fd(ddblock_lock *lock)
 {
     int fd = -1;
 
-    if (lock != NULL && enter(lock)) {
+    if (lock == NULL) {
+        return -1;
+    }
+    if (enter(lock)) {
         if (lock->event_fd < 0) {
             lock->event_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
         }
