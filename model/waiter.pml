@@ -24,7 +24,7 @@ mtype runner = THREAD;
 bool owned = true; /* some thread believes that it is the runner */
 bool stopping;
 bool posted[2];
-bool told[2];
+bool woken[2];
 byte bed_rings = NEVER;
 bool bed_event;
 bool store_event;
@@ -97,7 +97,7 @@ inline start(x)
 inline answer(x)
 {
     asked[x] = NONE;
-    told[x] = true;
+    woken[x] = true;
     vain = 0;
     beat_due = (beat == NONE && beat_due == NEVER -> now + 1 : beat_due)
 }
@@ -222,7 +222,7 @@ inline run_loop()
 {
     turn();
     do
-    :: is_ready && !IS_IDLE && !told[me] && !over ->
+    :: is_ready && !IS_IDLE && !woken[me] && !over ->
         if
         :: store_wait()
         :: over = true
@@ -250,7 +250,7 @@ inline wait()
 {
     do
     :: atomic {
-        told[me] ->
+        woken[me] ->
         ends = false;
         break
     }
@@ -272,7 +272,7 @@ inline wait()
         }
         fi;
         if
-        :: told[me]
+        :: woken[me]
         :: !ends -> ends = true
         fi
     od
@@ -290,14 +290,14 @@ proctype call(bit me)
     :: asks < ASKS ->
         atomic {
             asks++;
-            told[me] = false;
+            woken[me] = false;
             posted[me] = true;
             if
             :: goto waits
             :: engine_wake()
             fi
         }
-        told[me];
+        woken[me];
         goto again;
 waits:
         wait();

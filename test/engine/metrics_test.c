@@ -263,7 +263,7 @@ TEST_WITH(failures_doubts_and_retries, set_up, still_tear_down)
 
     ddblock_release_start(lock);
     turn(f);
-    while (!lock->view->answered) {
+    while (!lock->view->concluded) {
         while (f->fake.sent_count > 0) {
             fake_store_lose(&f->fake, 0);
         }

@@ -213,7 +213,7 @@ static void publish(struct task *task, const struct effects *effects,
     if (effects->notice == NOTICE_EXPORTED) {
         keep_text(lock);
         lock->lock.detached = true; /* now the loop's, which frees it */
-    } else if (lock->task.view.releasing && lock->task.view.answered && !lock->lock.detached) {
+    } else if (lock->task.view.releasing && lock->task.view.concluded && !lock->lock.detached) {
         lock->lock.detached = true; /* now the loop's, which frees it */
         app_free(lock->process, lock->worker);
     }
@@ -441,11 +441,11 @@ void sim_lock_release(struct sim_lock *lock, bool succeeded)
     lock->task.view.releasing = true;
     atomic_store_explicit(&lock->task.view.deadline_ns, INT64_MIN, memory_order_release);
     tell_belief(lock);
-    if (succeeded && !lock->task.view.answered) {
+    if (succeeded && !lock->task.view.concluded) {
         process->world->coverage.counts[COUNTER_SUCCEEDED]++;
         post(lock, EVENT_SUCCEED);
     }
-    if (!lock->task.view.answered) {
+    if (!lock->task.view.concluded) {
         post(lock, EVENT_RELEASE);
         return;
     }

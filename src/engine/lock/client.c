@@ -193,7 +193,8 @@ static struct machine_config to_config(const ddblock_client_options *options, ui
 }
 
 /* Warns of settings that are allowed, but leave little time after a failed heartbeat. */
-static void note_heartbeat(const struct engine *engine, const ddblock_client_options *options)
+static void warn_of_rare_heartbeats(const struct engine *engine,
+                                    const ddblock_client_options *options)
 {
     if (options->kind == DDBLOCK_FAIL_OPEN &&
         options->heartbeat_period_ms > options->lease_duration_ms / 3 + 1) {
@@ -234,7 +235,7 @@ ddblock_status client_open(struct engine *engine, const ddblock_client_options *
         (void)owner_default(client->owner);
     }
     engine_reference(engine);
-    note_heartbeat(engine, options);
+    warn_of_rare_heartbeats(engine, options);
     *ret_client = client;
     return DDBLOCK_OK;
 }
@@ -301,15 +302,15 @@ void lock_leave_client(struct ddblock_lock *lock)
 }
 
 /* True for a lock whose release has begun and has no outcome yet. */
-static bool is_unanswered(const struct ddblock_lock *lock)
+static bool is_release_pending(const struct ddblock_lock *lock)
 {
-    return lock->view->releasing && !lock->view->answered;
+    return lock->view->releasing && !lock->view->concluded;
 }
 
 /* Ranks the outcomes of releases: a higher value is worse. */
-static int badness(const struct ddblock_lock *lock)
+static int release_severity(const struct ddblock_lock *lock)
 {
-    if (is_unanswered(lock)) {
+    if (is_release_pending(lock)) {
         return 3;
     }
     if (!lock->view->releasing || lock->view->acquired != DDBLOCK_OK ||
@@ -319,38 +320,41 @@ static int badness(const struct ddblock_lock *lock)
     return lock->view->released == DDBLOCK_LOST ? 1 : 2;
 }
 
-static ddblock_status report(const struct ddblock_lock *worst, size_t bad, ddblock_error *error)
+static ddblock_status explain_unreleased(const struct ddblock_lock *worst, size_t unreleased,
+                                         ddblock_error *error)
 {
-    ddblock_status status = worst->view->answered ? worst->view->released : DDBLOCK_PENDING;
+    ddblock_status status = worst->view->concluded ? worst->view->released : DDBLOCK_PENDING;
     const char *reason =
         worst->view->cause != NULL ? worst->view->cause : ddblock_status_text(status);
     const char *prefix = "";
     char name[128];
 
-    if (!worst->view->answered) {
+    if (!worst->view->concluded) {
         prefix = worst->tasks[0].failure != NULL ? "time ran out; the last error was: "
                                                  : "time ran out ";
         reason =
             worst->tasks[0].failure != NULL ? worst->tasks[0].failure : "before the store answered";
     }
     (void)text_escape(name, sizeof(name), worst->tasks[0].task.id->partition.value);
-    return status_set(error, status, "%zu %s not released; \"%s\": %s%s", bad,
-                      bad == 1 ? "lock was" : "locks were", name, prefix, reason);
+    return status_set(error, status, "%zu %s not released; \"%s\": %s%s", unreleased,
+                      unreleased == 1 ? "lock was" : "locks were", name, prefix, reason);
 }
 
 /* With the mutex held. */
-static ddblock_status judge_all(const struct ddblock_client *client, ddblock_error *error)
+static ddblock_status worst_release_status(const struct ddblock_client *client,
+                                           ddblock_error *error)
 {
     const struct ddblock_lock *worst = NULL;
-    size_t bad = 0;
+    size_t unreleased = 0;
 
     for (const struct ddblock_lock *lock = client->locks; lock != NULL; lock = lock->next_lock) {
-        if (badness(lock) > 0) {
-            bad++;
-            worst = worst == NULL || badness(lock) > badness(worst) ? lock : worst;
+        if (release_severity(lock) > 0) {
+            unreleased++;
+            worst =
+                worst == NULL || release_severity(lock) > release_severity(worst) ? lock : worst;
         }
     }
-    return worst != NULL ? report(worst, bad, error) : DDBLOCK_OK;
+    return worst != NULL ? explain_unreleased(worst, unreleased, error) : DDBLOCK_OK;
 }
 
 ddblock_status client_release_all(struct ddblock_client *client, int64_t timeout_ms,
@@ -363,8 +367,8 @@ ddblock_status client_release_all(struct ddblock_client *client, int64_t timeout
 
     (void)pthread_mutex_lock(mutex);
     for (struct ddblock_lock *lock = client->locks; lock != NULL; lock = lock->next_lock) {
-        lock_let_go(lock);
-        if (is_unanswered(lock) && !lock->awaited) {
+        lock_begin_release(lock);
+        if (is_release_pending(lock) && !lock->awaited) {
             lock->awaited = true;
             client->awaited++;
         }
@@ -373,11 +377,11 @@ ddblock_status client_release_all(struct ddblock_client *client, int64_t timeout
         in_time = call_wait(client->engine, &client->calls, end);
     }
     for (struct ddblock_lock *lock = client->locks; lock != NULL; lock = lock->next_lock) {
-        if (timeout_ms > 0 && is_unanswered(lock)) {
+        if (timeout_ms > 0 && is_release_pending(lock)) {
             lock->overdue = true;
         }
     }
-    status = judge_all(client, error);
+    status = worst_release_status(client, error);
     (void)pthread_mutex_unlock(mutex);
     return status;
 }

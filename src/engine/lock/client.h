@@ -12,8 +12,8 @@ struct ddblock_client {
     int64_t retry_count;
     char owner[OWNER_SIZE_MAX + 1];
     atomic_uint references;
-    atomic_uint
-        users; /* keeps this struct allocated: 1 while there are references, plus 1 per task */
+    /* Keeps this struct allocated: 1 while there are references, plus 1 per task. */
+    atomic_uint users;
 
     /* Guarded by the engine's mutex. */
     struct ddblock_lock *locks;       /* all locks whose handles the program has */

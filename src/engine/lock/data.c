@@ -60,7 +60,7 @@ static bool may_have_data(const struct ddblock_client *client)
 /* With the mutex held. */
 static bool is_over(const struct lock_view *view)
 {
-    return view->releasing || view->answered || view->ended || view->state == DDBLOCK_STATE_LOST;
+    return view->releasing || view->concluded || view->ended || view->state == DDBLOCK_STATE_LOST;
 }
 
 ddblock_status lock_set_data(struct ddblock_lock *lock, const void *data, size_t size,

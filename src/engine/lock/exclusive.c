@@ -97,7 +97,7 @@ static void start_slots(struct ddblock_lock *writer, uint32_t last)
 
 static void release_slot(struct lock_task *slot)
 {
-    if (view_let_go(&slot->view)) {
+    if (view_begin_release(&slot->view)) {
         lock_task_post(slot, POST_RELEASE);
     }
 }
@@ -131,7 +131,7 @@ static void renew_slots(struct ddblock_lock *writer)
         struct lock_task *slot = &writer->tasks[i];
 
         state->renewals[i] = slot->view.renewals;
-        if (!slot->view.answered) {
+        if (!slot->view.concluded) {
             lock_task_post(slot, POST_RENEW);
         }
     }
@@ -156,20 +156,20 @@ static void cancel(struct ddblock_lock *writer)
     state->cancelled = true;
     if (state->failure == DDBLOCK_OK) {
         state->failure = status_set(&cause, DDBLOCK_CANCELLED, "the acquisition was cancelled");
-        view_keep_cause(writer->view, &cause);
+        view_set_cause(writer->view, &cause);
     }
     release_slots(writer);
 }
 
 void exclusive_post(struct ddblock_lock *writer, unsigned post)
 {
-    bool ends = post == POST_CANCEL || post == POST_RELEASE;
+    bool stops = post == POST_CANCEL || post == POST_RELEASE;
 
     if (post == POST_START) {
         start_slots(writer, 1);
     } else if (post == POST_RENEW) {
         renew_slots(writer);
-    } else if (ends && writer->view->acquired == DDBLOCK_PENDING) {
+    } else if (stops && writer->view->acquired == DDBLOCK_PENDING) {
         cancel(writer);
     } else if (post == POST_RELEASE) {
         release_slots(writer);
@@ -214,11 +214,12 @@ struct summary {
     uint32_t renewals_failed;
     uint32_t renewals_withheld;
     bool renewed; /* this flag and the next two are true only if they are true of every slot */
-    bool answered;
+    bool concluded;
     bool ended;
 };
 
-static int badness(const struct lock_task *slot)
+/* Ranks the states of slots: a higher value is worse. */
+static int slot_severity(const struct lock_task *slot)
 {
     static const int of_state[] = {
         [DDBLOCK_STATE_HELD] = 0,   [DDBLOCK_STATE_AT_RISK] = 1, [DDBLOCK_STATE_WAITING] = 2,
@@ -237,7 +238,7 @@ static struct summary summarise(const struct ddblock_lock *writer)
         .worst = &writer->tasks[0],
         .deadline_ns = INT64_MAX,
         .renewed = true,
-        .answered = true,
+        .concluded = true,
         .ended = true,
     };
 
@@ -245,12 +246,12 @@ static struct summary summarise(const struct ddblock_lock *writer)
         struct lock_task *slot = &writer->tasks[i];
         int64_t deadline_ns = atomic_load_explicit(&slot->view.deadline_ns, memory_order_relaxed);
 
-        all.worst = badness(slot) > badness(all.worst) ? slot : all.worst;
+        all.worst = slot_severity(slot) > slot_severity(all.worst) ? slot : all.worst;
         all.deadline_ns = deadline_ns < all.deadline_ns ? deadline_ns : all.deadline_ns;
         all.renewals_failed += slot->view.renewals_failed;
         all.renewals_withheld += slot->view.renewals_withheld;
         all.renewed = all.renewed && slot->view.renewals != state->renewals[i];
-        all.answered = all.answered && slot->view.answered;
+        all.concluded = all.concluded && slot->view.concluded;
         all.ended = all.ended && slot->view.ended;
     }
     return all;
@@ -258,7 +259,7 @@ static struct summary summarise(const struct ddblock_lock *writer)
 
 /* Sets the writer's error message from the slot's, in the form "slot 3<what>: <the slot's
  * message>". */
-static void take_cause(struct ddblock_lock *writer, const struct lock_task *slot,
+static void copy_cause(struct ddblock_lock *writer, const struct lock_task *slot,
                        ddblock_status status, const char *what)
 {
     ddblock_error cause = {0};
@@ -266,7 +267,7 @@ static void take_cause(struct ddblock_lock *writer, const struct lock_task *slot
 
     (void)status_set(&cause, status, "slot %u%s: %s", number, what,
                      slot->view.cause != NULL ? slot->view.cause : ddblock_status_text(status));
-    view_keep_cause(writer->view, &cause);
+    view_set_cause(writer->view, &cause);
 }
 
 static void notify(struct ddblock_lock *writer, enum notice notice, ddblock_status status)
@@ -275,6 +276,7 @@ static void notify(struct ddblock_lock *writer, enum notice notice, ddblock_stat
     lock_notify(writer, notice);
 }
 
+/* Gives the lock to the program, now that all slots are held. */
 static void announce(struct ddblock_lock *writer, const struct summary *all)
 {
     writer->exclusive->acquired_at = clock_now();
@@ -284,6 +286,8 @@ static void announce(struct ddblock_lock *writer, const struct summary *all)
     notify(writer, NOTICE_ACQUIRED, DDBLOCK_OK);
 }
 
+/* Updates a writer that is being acquired. Slot 1 is acquired first, and then all others at once.
+ * If any slot fails, all are released before the failure is reported. */
 static void follow_acquisition(struct ddblock_lock *writer, const struct summary *all)
 {
     struct exclusive *state = writer->exclusive;
@@ -293,10 +297,10 @@ static void follow_acquisition(struct ddblock_lock *writer, const struct summary
     if (state->failure == DDBLOCK_OK && (lost || worst->view.state == DDBLOCK_STATE_RELEASED)) {
         state->failure = lost ? DDBLOCK_LOST : worst->view.acquired;
         state->culprit = worst;
-        take_cause(writer, worst, state->failure,
+        copy_cause(writer, worst, state->failure,
                    lost ? " was lost before all others were acquired" : "");
     }
-    if (state->failure != DDBLOCK_OK && all->answered) {
+    if (state->failure != DDBLOCK_OK && all->concluded) {
         notify(writer, NOTICE_NOT_ACQUIRED, state->failure);
     } else if (state->failure != DDBLOCK_OK) {
         release_slots(writer);
@@ -331,7 +335,7 @@ static void follow_hold(struct ddblock_lock *writer, const struct summary *all)
         return;
     }
     if (worst != DDBLOCK_STATE_HELD) {
-        take_cause(writer, all->worst, all->worst->view.cause_status, "");
+        copy_cause(writer, all->worst, all->worst->view.cause_status, "");
     }
     if (worst == DDBLOCK_STATE_LOST) {
         state->culprit = all->worst;
@@ -346,12 +350,13 @@ static void follow_hold(struct ddblock_lock *writer, const struct summary *all)
     }
 }
 
-/* Reports the loss of a slot whose release has been asked for, as that of any other lock. */
+/* Reports a slot that is lost while the writer is being released. A plain lock reports such a loss
+ * too. */
 static void follow_release(struct ddblock_lock *writer, const struct lock_task *slot)
 {
     if (slot->view.state == DDBLOCK_STATE_LOST && writer->view->state != DDBLOCK_STATE_LOST) {
         writer->exclusive->culprit = slot;
-        take_cause(writer, slot, slot->view.cause_status, "");
+        copy_cause(writer, slot, slot->view.cause_status, "");
         notify(writer, NOTICE_LOST, DDBLOCK_OK);
     }
 }
@@ -363,7 +368,7 @@ static void finish_release(struct ddblock_lock *writer, struct lock_task *worst)
     }
     if (worst->view.released != DDBLOCK_OK && writer->view->state != DDBLOCK_STATE_LOST) {
         writer->exclusive->culprit = worst;
-        take_cause(writer, worst, worst->view.released, "");
+        copy_cause(writer, worst, worst->view.released, "");
     }
     notify(writer, NOTICE_RELEASED, worst->view.released);
 }
@@ -393,9 +398,9 @@ void exclusive_follow(struct lock_task *slot, bool changed)
     } else if (writer->view->acquired == DDBLOCK_OK && !writer->view->releasing &&
                writer->view->state != DDBLOCK_STATE_LOST) {
         follow_hold(writer, &all);
-    } else if (writer->view->acquired == DDBLOCK_OK && !all.answered) {
+    } else if (writer->view->acquired == DDBLOCK_OK && !all.concluded) {
         follow_release(writer, slot);
-    } else if (writer->view->acquired == DDBLOCK_OK && !writer->view->answered) {
+    } else if (writer->view->acquired == DDBLOCK_OK && !writer->view->concluded) {
         finish_release(writer, all.worst);
     }
     writer->view->ended = all.ended;

@@ -61,12 +61,12 @@ ddblock_status group_name_lock(const ddblock_id *id, ddblock_status status, ddbl
 void group_order(const ddblock_id *ids, size_t count, size_t ret_order[])
 {
     for (size_t i = 0; i < count; i++) {
-        size_t place = i;
+        size_t position = i;
 
-        for (; place > 0 && id_compare(&ids[i], &ids[ret_order[place - 1]]) < 0; place--) {
-            ret_order[place] = ret_order[place - 1];
+        for (; position > 0 && id_compare(&ids[i], &ids[ret_order[position - 1]]) < 0; position--) {
+            ret_order[position] = ret_order[position - 1];
         }
-        ret_order[place] = i;
+        ret_order[position] = i;
     }
 }
 
@@ -90,18 +90,18 @@ static ddblock_status add_members(struct ddblock_group *group, const ddblock_id 
     return status;
 }
 
-static ddblock_status prepare(const struct ddblock_group *group, size_t place,
-                              struct ddblock_lock **ret_lock, ddblock_error *error)
+static ddblock_status create_member_lock(const struct ddblock_group *group, size_t position,
+                                         struct ddblock_lock **ret_lock, ddblock_error *error)
 {
     struct lock_terms terms = group->terms;
     ddblock_id ids[DDBLOCK_GROUP_MAX];
 
-    for (size_t i = place; i < group->count; i++) {
+    for (size_t i = position; i < group->count; i++) {
         ids[i] = lock_id_public(group->members[i].id);
     }
-    terms.next = &ids[place + 1];
-    terms.next_count = group->count - place - 1;
-    return lock_create(group->client, &ids[place], &terms, ret_lock, error);
+    terms.next = &ids[position + 1];
+    terms.next_count = group->count - position - 1;
+    return lock_create(group->client, &ids[position], &terms, ret_lock, error);
 }
 
 /* With the mutex held. */
@@ -178,7 +178,7 @@ ddblock_status group_start(struct ddblock_client *client, const ddblock_id *ids,
     status = add_members(group, ids, error);
     for (size_t i = 0; i < count && status == DDBLOCK_OK; i++) {
         group->current = i;
-        status = prepare(group, i, &group->members[i].lock, error);
+        status = create_member_lock(group, i, &group->members[i].lock, error);
     }
     if (status != DDBLOCK_OK) {
         (void)group_current(group, &index);
@@ -194,12 +194,12 @@ ddblock_status group_start(struct ddblock_client *client, const ddblock_id *ids,
 }
 
 /* Replaces the member that has failed with a new acquisition. */
-static ddblock_status restart(struct ddblock_group *group, ddblock_error *error)
+static ddblock_status restart_failed_member(struct ddblock_group *group, ddblock_error *error)
 {
     struct member *member = &group->members[group->held];
     struct ddblock_lock *failed = member->lock;
     struct ddblock_lock *lock = NULL;
-    ddblock_status status = prepare(group, group->held, &lock, error);
+    ddblock_status status = create_member_lock(group, group->held, &lock, error);
 
     if (status != DDBLOCK_OK) {
         return status;
@@ -218,11 +218,11 @@ static ddblock_status restart(struct ddblock_group *group, ddblock_error *error)
 /* Catches up with the loop, which acquires the members in the background. Checks the outcome of the
  * next member, and counts that member in group->held if it was acquired. Returns DDBLOCK_OK when
  * the last member is held. With the mutex held. */
-static ddblock_status advance(struct ddblock_group *group, ddblock_error *error)
+static ddblock_status collect_next_outcome(struct ddblock_group *group, ddblock_error *error)
 {
     ddblock_status status = view_outcome(group->members[group->held].lock->view, error);
-    bool more = status == DDBLOCK_OK && group->held + 1 < group->count;
-    size_t must_be_held = more ? group->held + 1 : group->held;
+    bool has_next = status == DDBLOCK_OK && group->held + 1 < group->count;
+    size_t must_be_held = has_next ? group->held + 1 : group->held;
 
     group->current = group->held;
     group->retry = status == DDBLOCK_UNAVAILABLE || status == DDBLOCK_THROTTLED;
@@ -238,7 +238,7 @@ static ddblock_status advance(struct ddblock_group *group, ddblock_error *error)
     if (status == DDBLOCK_OK) {
         group->held++;
     }
-    if (!more) {
+    if (!has_next) {
         return status;
     }
     group->current = group->held;
@@ -258,7 +258,7 @@ ddblock_status group_wait(struct ddblock_group *group, int64_t timeout_ms, ddblo
         return engine_forked_error(error);
     }
     if (group->retry) {
-        status = restart(group, error);
+        status = restart_failed_member(group, error);
     }
     if (status != DDBLOCK_OK) {
         return status;
@@ -270,7 +270,7 @@ ddblock_status group_wait(struct ddblock_group *group, int64_t timeout_ms, ddblo
     while (group->held < group->count) {
         size_t before = group->held;
 
-        status = advance(group, error);
+        status = collect_next_outcome(group, error);
         if (status != DDBLOCK_PENDING || !in_time) {
             break;
         }
@@ -308,7 +308,7 @@ struct ddblock_lock *group_current(const struct ddblock_group *group, size_t *re
 
 /* Detaches the locks from the group, so that the loop starts no further member. Returns how many
  * members have been acquired. */
-static size_t stop(struct ddblock_group *group)
+static size_t detach_members(struct ddblock_group *group)
 {
     size_t acquired = 0;
 
@@ -338,7 +338,7 @@ void group_close(struct ddblock_group *group, struct ddblock_lock *ret_locks[])
     size_t acquired = 0;
 
     if (!forked) {
-        acquired = stop(group);
+        acquired = detach_members(group);
     }
     for (size_t i = 0; i < acquired && group->held < group->count; i++) {
         log_given_up(group->members[i].lock);

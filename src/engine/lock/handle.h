@@ -39,7 +39,9 @@ struct ddblock_lock {
     bool overdue;                /* the release has timed out */
     bool awaited;                /* client_release_all is waiting for this lock's release */
     bool succeeded;              /* the program has asked in time to mark the run as done */
-    bool expiring; /* it is left to expire, not exported; unchanged after POST_EXPORT */
+    /* POST_EXPORT only stops the heartbeats, and no other process takes the lock. This flag does
+     * not change after that post. */
+    bool expiring;
     bool detached; /* the program has released the handle; see lock_free */
     struct ddblock_lock *ready_previous;
     struct ddblock_lock *ready_next;
@@ -85,7 +87,7 @@ void lock_launch_within(struct ddblock_lock *lock, struct duration timeout);
 void lock_post(struct ddblock_lock *lock, unsigned post);
 
 /* Marks the lock as no longer held, and posts its release. */
-void lock_let_go(struct ddblock_lock *lock);
+void lock_begin_release(struct ddblock_lock *lock);
 
 /* Wakes whatever waits for the view to change, and queues the notice's event. With the mutex
  * held. */

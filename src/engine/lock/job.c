@@ -71,11 +71,11 @@ bool lock_job_adopt(struct lock_task *task, const struct exported_lock *exported
 }
 
 /* Returns the entry of the run that got this token, if it has no outcome yet; otherwise NULL. */
-static struct job_entry *open_entry(struct job_log *log, uint64_t token)
+static struct job_entry *running_entry(struct job_log *log, uint64_t token)
 {
-    bool open = log->count > 0 && log->entries[0].result == DDBLOCK_RESULT_RUNNING;
+    bool running = log->count > 0 && log->entries[0].result == DDBLOCK_RESULT_RUNNING;
 
-    return open && token != 0 && log->token == token ? &log->entries[0] : NULL;
+    return running && token != 0 && log->token == token ? &log->entries[0] : NULL;
 }
 
 static void end_entry(struct job_entry *entry, ddblock_result result, int64_t end_unix_ms)
@@ -104,7 +104,7 @@ static void prepare_take_over(const struct lock_task *task, const struct request
                               struct job_log *log)
 {
     const struct machine *machine = &task->machine;
-    struct job_entry *holder = open_entry(log, request->observed_token);
+    struct job_entry *holder = running_entry(log, request->observed_token);
     struct job_entry entry = new_entry(task, request->wall_ms);
 
     if (holder != NULL && guid_set_find(&machine->mine, &request->observed) != NULL) {
@@ -142,7 +142,7 @@ static ddblock_result result_of(const struct lock_task *task)
 static void prepare_release(const struct lock_task *task, const struct request *request,
                             struct job_log *log)
 {
-    struct job_entry *entry = open_entry(log, task->machine.token);
+    struct job_entry *entry = running_entry(log, task->machine.token);
 
     if (entry == NULL) {
         log->count = 0;

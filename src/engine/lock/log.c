@@ -101,7 +101,7 @@ void lock_log_notice(const struct lock_task *task, const struct effects *effects
     }
 }
 
-void lock_log_given_up(const struct lock_task *task, const struct seen *dead)
+void lock_log_given_up(const struct lock_task *task, const struct seen_holder *dead)
 {
     const struct lock_id *id = task->task.id;
     const char *owner =
@@ -154,20 +154,20 @@ static void log_failure(const struct lock_task *task, const char *name)
 /* Logs when the requests of a holder or waiter begin to fail, which is long before the lock is at
  * risk, and when they succeed again. Nothing is logged if the store has never answered, because
  * such an acquisition soon ends and reports the reason. */
-void lock_log_trouble(struct lock_task *task)
+void lock_log_outage(struct lock_task *task)
 {
     const struct machine *machine = &task->machine;
-    bool troubled = machine->failures > 0;
+    bool failing = machine->failures > 0;
     char name[128];
 
-    if (task->lock->engine->log == NULL || troubled == task->troubled ||
+    if (task->lock->engine->log == NULL || failing == task->failing ||
         machine->state > STATE_CHECKING ||
         (machine->state < STATE_HELD && machine->seen.kind == RECORD_UNKNOWN)) {
         return;
     }
-    task->troubled = troubled;
+    task->failing = failing;
     (void)text_escape(name, sizeof(name), task->task.id->partition.value);
-    if (troubled) {
+    if (failing) {
         log_failure(task, name);
     } else {
         engine_log(task->lock->engine, DDBLOCK_LOG_WARNING, LOG_TOPIC_GENERAL,

@@ -9,12 +9,12 @@
 /* The thread that runs the loop calls these two after each step. */
 void lock_log_notice(const struct lock_task *task, const struct effects *effects,
                      const ddblock_error *cause);
-void lock_log_trouble(struct lock_task *task);
+void lock_log_outage(struct lock_task *task);
 
 /* Warns that the lock was taken over from a dead holder, although the acquisition then failed and
  * the program never got the lock. `dead` is that holder, or NULL if unknown. Any thread may call
  * this. */
-void lock_log_given_up(const struct lock_task *task, const struct seen *dead);
+void lock_log_given_up(const struct lock_task *task, const struct seen_holder *dead);
 
 /* Warns that a job's success came after its release had begun. Any thread may call this. */
 void lock_log_unmarked(const struct ddblock_lock *lock);

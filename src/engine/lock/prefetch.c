@@ -9,9 +9,9 @@ struct prefetch {
     /* The machine's observation.since at the time of the last round of reads. The locks are read
      * again only if that changes, that is, if the holder renews and then stops again. */
     struct instant since;
-    bool reading; /* the task is running in the loop */
-    bool left;    /* the acquisition is over, so ended() frees this struct */
-    size_t next;  /* which id is to be read, or is being read */
+    bool reading;  /* the task is running in the loop */
+    bool detached; /* the acquisition is over, so ended() frees this struct */
+    size_t next;   /* which id is to be read, or is being read */
     size_t count;
     struct lock_id *ids[];
 };
@@ -43,7 +43,7 @@ struct prefetch *prefetch_create(struct engine *engine, const ddblock_id *ids, s
 /* If the lock that was read is held, saves an observation of it in the engine. The observation
  * starts when the reply arrives, because the holder may have written this version after the request
  * was sent. */
-static void note(const struct prefetch *prefetch, const struct event *event)
+static void save_observation(const struct prefetch *prefetch, const struct event *event)
 {
     const struct record *record = &event->outcome->record;
     struct observation observation = {record->guid, record->token, event->now};
@@ -59,7 +59,7 @@ static void note(const struct prefetch *prefetch, const struct event *event)
 
 /* True if the next lock need not be read, because an earlier acquisition has prefetched it. That is
  * so if the engine's observation of that lock began after we saw the holder's last heartbeat. */
-static bool is_known(const struct prefetch *prefetch)
+static bool is_prefetched(const struct prefetch *prefetch)
 {
     const struct sighting *sighting;
     bool known;
@@ -79,14 +79,14 @@ static struct effects step(struct task *task, const struct event *event)
     struct effects effects = {.wake_at = INSTANT_NEVER};
 
     if (event->kind == EVENT_REPLY && event->outcome->kind == OUTCOME_FOUND) {
-        note(prefetch, event);
+        save_observation(prefetch, event);
         prefetch->next++;
     } else if (event->kind == EVENT_REPLY) {
         prefetch->next = prefetch->count;
     } else if (event->kind != EVENT_ACQUIRE) {
         return effects; /* a read is under way */
     }
-    while (prefetch->next < prefetch->count && is_known(prefetch)) {
+    while (prefetch->next < prefetch->count && is_prefetched(prefetch)) {
         prefetch->next++;
     }
     if (prefetch->next < prefetch->count) {
@@ -111,7 +111,7 @@ static void ended(struct task *task, ddblock_status status)
 
     (void)status;
     prefetch->reading = false;
-    if (prefetch->left) {
+    if (prefetch->detached) {
         destroy(prefetch);
     }
 }
@@ -122,9 +122,10 @@ static const struct task_operations operations = {
     .ended = ended,
 };
 
-/* True if the holder has not renewed for half of its lease, or is waited for as dead. A live holder
- * renews after a third by default, and so causes no prefetching. */
-static bool is_silent(const struct machine *machine, struct instant now)
+/* True if the holder has not renewed for half of its lease, or if the machine waits beyond its
+ * timeout to take over. A live holder renews after a third by default, and so causes no
+ * prefetching. */
+static bool is_holder_silent(const struct machine *machine, struct instant now)
 {
     struct duration half = duration_scale(duration_from_ms(machine->seen.lease_ms), 1, 2);
 
@@ -138,7 +139,8 @@ void prefetch_follow(struct prefetch *prefetch, const struct machine *machine)
     struct loop *loop = &prefetch->engine->loop;
     bool has_read = prefetch->reading || prefetch->since.ns == machine->observation.since.ns;
 
-    if (has_read || !loop_is_ready(loop) || !is_silent(machine, loop->host.now(loop->host.user))) {
+    if (has_read || !loop_is_ready(loop) ||
+        !is_holder_silent(machine, loop->host.now(loop->host.user))) {
         return;
     }
     prefetch->reading = true;
@@ -148,10 +150,10 @@ void prefetch_follow(struct prefetch *prefetch, const struct machine *machine)
     (void)loop_start(loop, &prefetch->task);
 }
 
-void prefetch_leave(struct prefetch *prefetch)
+void prefetch_detach(struct prefetch *prefetch)
 {
     if (prefetch != NULL && prefetch->reading) {
-        prefetch->left = true;
+        prefetch->detached = true;
     } else if (prefetch != NULL) {
         destroy(prefetch);
     }

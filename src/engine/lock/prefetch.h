@@ -21,6 +21,6 @@ void prefetch_follow(struct prefetch *prefetch, const struct machine *machine);
 
 /* Call this when the acquisition is over, from the thread that runs the loop. Pending reads
  * continue, but nothing waits for them. Does nothing if prefetch is NULL. */
-void prefetch_leave(struct prefetch *prefetch);
+void prefetch_detach(struct prefetch *prefetch);
 
 #endif

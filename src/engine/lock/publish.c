@@ -137,13 +137,13 @@ static void publish_take_over_time(struct lock_task *task, enum notice notice)
 static bool publish_queue_place(struct lock_task *task)
 {
     const struct machine *machine = &task->machine;
-    int32_t before = task->place;
+    int32_t before = task->queue_place;
     size_t ahead = queue_ahead(machine);
 
-    task->place = machine->queue.number == 0 || machine->state >= STATE_HELD
-                      ? 0
-                      : 1 + (int32_t)(ahead < QUEUE_LENGTH ? ahead : QUEUE_LENGTH);
-    return task->place != before;
+    task->queue_place = machine->queue.number == 0 || machine->state >= STATE_HELD
+                            ? 0
+                            : 1 + (int32_t)(ahead < QUEUE_LENGTH ? ahead : QUEUE_LENGTH);
+    return task->queue_place != before;
 }
 
 /* Publishes the deadline and the heartbeat counters. Wakes the waiting calls if the deadline moved,
@@ -204,7 +204,7 @@ static bool publish_step(struct lock_task *task, const struct effects *effects,
     if (effects->notice == NOTICE_NOT_ACQUIRED && effects->status == DDBLOCK_NOT_ACQUIRED) {
         task->gave_up_on_dead = blames_dead_holder(&task->machine);
     }
-    view_keep_cause(&task->view, cause);
+    view_set_cause(&task->view, cause);
     view_apply(&task->view, effects->notice, effects->status);
     publish_renewal(task, reply);
     return changed;
@@ -297,10 +297,10 @@ void lock_publish(struct task *base, const struct effects *effects, const struct
     /* Logging calls the program's code, which may be slow. So do it without the mutex, and after
      * waking the waiting calls. The task stays valid until the loop ends it. */
     lock_log_notice(task, effects, &cause);
-    lock_log_trouble(task);
+    lock_log_outage(task);
     log_if_given_up(task, effects->notice, never_given_to_program);
     if (effects->notice != NOTICE_NONE) {
-        prefetch_leave(task->prefetch);
+        prefetch_detach(task->prefetch);
         task->prefetch = NULL;
     } else if (task->prefetch != NULL) {
         prefetch_follow(task->prefetch, &task->machine);

@@ -9,7 +9,7 @@
 #include "engine/lock/exclusive.h"
 
 /* Takes the mutex. Returns false in a forked child, where the handle cannot be used. */
-static bool enter(const struct ddblock_lock *lock)
+static bool take_mutex(const struct ddblock_lock *lock)
 {
     assert(lock != NULL);
     if (engine_is_forked(lock->engine)) {
@@ -19,7 +19,7 @@ static bool enter(const struct ddblock_lock *lock)
     return true;
 }
 
-static void leave(const struct ddblock_lock *lock)
+static void drop_mutex(const struct ddblock_lock *lock)
 {
     (void)pthread_mutex_unlock(&lock->engine->mutex);
 }
@@ -60,7 +60,7 @@ ddblock_state ddblock_lock_state(ddblock_lock *lock, ddblock_error *error)
     const struct lock_view *view;
     ddblock_state state;
 
-    if (!enter(lock)) {
+    if (!take_mutex(lock)) {
         (void)engine_forked_error(error);
         return DDBLOCK_STATE_LOST;
     }
@@ -76,7 +76,7 @@ ddblock_state ddblock_lock_state(ddblock_lock *lock, ddblock_error *error)
     } else if (state == DDBLOCK_STATE_WAITING && lock->tasks[0].persisting) {
         (void)view_cause(&lock->tasks[0].view, lock->tasks[0].view.cause_status, error);
     }
-    leave(lock);
+    drop_mutex(lock);
     /* The lease may have ended before the engine's thread has noticed. We cannot use
      * ddblock_lock_remaining_ms here, because it is 0 during the last millisecond, when a release
      * may still succeed. */
@@ -95,12 +95,12 @@ int ddblock_lock_fd(ddblock_lock *lock)
     if (lock == NULL) {
         return -1;
     }
-    if (enter(lock)) {
+    if (take_mutex(lock)) {
         if (lock->event_fd < 0) {
             lock->event_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
         }
         fd = lock->event_fd;
-        leave(lock);
+        drop_mutex(lock);
     }
     return fd;
 }
@@ -121,7 +121,7 @@ ddblock_status ddblock_lock_guid(ddblock_lock *lock, unsigned char ret_guid[DDBL
 
     static_assert(DDBLOCK_GUID_SIZE == GUID_SIZE, "the public size is the real one");
     assert(ret_guid != NULL);
-    if (!enter(lock)) {
+    if (!take_mutex(lock)) {
         return DDBLOCK_FORKED;
     }
     if (view_is_held(lock->view)) {
@@ -131,7 +131,7 @@ ddblock_status ddblock_lock_guid(ddblock_lock *lock, unsigned char ret_guid[DDBL
         *(struct guid *)ret_guid = lock->tasks[0].machine.mine.entries[0].guid;
         status = DDBLOCK_OK;
     }
-    leave(lock);
+    drop_mutex(lock);
     return status;
 }
 
@@ -139,9 +139,9 @@ uint32_t ddblock_lock_slot(ddblock_lock *lock)
 {
     uint32_t slot = 0;
 
-    if (enter(lock)) {
+    if (take_mutex(lock)) {
         slot = lock->view->acquired == DDBLOCK_OK ? lock->tasks[0].machine.slot : 0;
-        leave(lock);
+        drop_mutex(lock);
     }
     return slot;
 }
@@ -159,7 +159,7 @@ uint64_t ddblock_lock_slot_token(ddblock_lock *lock, uint32_t slot)
 
 /* Returns the task whose ddblock_origin is reported for the lock. For a writer, that is the first
  * slot that was taken over, or slot 1 if none was. */
-static const struct lock_task *origin_of(const struct ddblock_lock *lock)
+static const struct lock_task *origin_task(const struct ddblock_lock *lock)
 {
     for (uint32_t i = 0; i < lock->task_count; i++) {
         if (lock->tasks[i].origin == DDBLOCK_ORIGIN_TAKEN_OVER) {
@@ -174,10 +174,10 @@ ddblock_origin ddblock_lock_origin(ddblock_lock *lock, ddblock_info *ret_previou
     const struct lock_task *task;
     ddblock_origin origin;
 
-    if (!enter(lock)) {
+    if (!take_mutex(lock)) {
         return DDBLOCK_ORIGIN_NONE;
     }
-    task = origin_of(lock);
+    task = origin_task(lock);
     origin = lock->view->acquired == DDBLOCK_OK ? task->origin : DDBLOCK_ORIGIN_NONE;
     if (origin == DDBLOCK_ORIGIN_TAKEN_OVER && ret_previous != NULL) {
         /* The result stays zeroed if task->previous could not be allocated. */
@@ -186,29 +186,29 @@ ddblock_origin ddblock_lock_origin(ddblock_lock *lock, ddblock_info *ret_previou
             info_from_record(ret_previous, &task->previous->record, &task->previous->data);
         }
     }
-    leave(lock);
+    drop_mutex(lock);
     return origin;
 }
 
 /* Returns the task that has seen who else holds the lock. */
-static const struct lock_task *contended(const struct ddblock_lock *lock)
+static const struct lock_task *contended_task(const struct ddblock_lock *lock)
 {
     return lock->exclusive != NULL ? exclusive_contended(lock) : &lock->tasks[0];
 }
 
 ddblock_status ddblock_lock_holder(ddblock_lock *lock, ddblock_info *ret_info)
 {
-    const struct seen *holder;
+    const struct seen_holder *holder;
 
     assert(ret_info != NULL);
-    if (!enter(lock)) {
+    if (!take_mutex(lock)) {
         return DDBLOCK_FORKED;
     }
-    holder = contended(lock)->holder;
+    holder = contended_task(lock)->holder;
     if (holder != NULL) {
         info_from_record(ret_info, &holder->record, &holder->data);
     }
-    leave(lock);
+    drop_mutex(lock);
     return holder != NULL ? DDBLOCK_OK : DDBLOCK_PENDING;
 }
 
@@ -216,11 +216,11 @@ int64_t ddblock_lock_holder_age_ms(ddblock_lock *lock)
 {
     int64_t age_ms = -1;
 
-    if (enter(lock)) {
-        const struct seen *holder = contended(lock)->holder;
+    if (take_mutex(lock)) {
+        const struct seen_holder *holder = contended_task(lock)->holder;
 
         age_ms = holder != NULL ? duration_to_ms(instant_until(holder->read_at, clock_now())) : -1;
-        leave(lock);
+        drop_mutex(lock);
     }
     return age_ms;
 }
@@ -229,9 +229,9 @@ int64_t ddblock_lock_take_over_ms(ddblock_lock *lock)
 {
     struct instant at = INSTANT_NEVER;
 
-    if (enter(lock)) {
-        at = contended(lock)->take_over_at;
-        leave(lock);
+    if (take_mutex(lock)) {
+        at = contended_task(lock)->take_over_at;
+        drop_mutex(lock);
     }
     return instant_is_never(at) ? -1 : duration_to_ms(instant_until(clock_now(), at));
 }
@@ -240,9 +240,9 @@ bool lock_awaits_take_over(const struct ddblock_lock *lock)
 {
     bool awaits = false;
 
-    if (enter(lock)) {
-        awaits = contended(lock)->machine.awaiting_take_over;
-        leave(lock);
+    if (take_mutex(lock)) {
+        awaits = contended_task(lock)->machine.awaiting_take_over;
+        drop_mutex(lock);
     }
     return awaits;
 }
@@ -251,13 +251,13 @@ bool lock_saw_renewal(const struct ddblock_lock *lock)
 {
     bool saw = false;
 
-    if (enter(lock)) {
-        const struct lock_task *task = contended(lock);
+    if (take_mutex(lock)) {
+        const struct lock_task *task = contended_task(lock);
         const struct machine *machine = &task->machine;
 
         saw = wait_saw_renewal(machine, machine->awaiting_take_over ? machine->dead_slot
                                                                     : task->holder_slot);
-        leave(lock);
+        drop_mutex(lock);
     }
     return saw;
 }
@@ -266,9 +266,9 @@ bool lock_gave_up_on_dead(const struct ddblock_lock *lock)
 {
     bool gave_up = false;
 
-    if (enter(lock)) {
-        gave_up = contended(lock)->gave_up_on_dead;
-        leave(lock);
+    if (take_mutex(lock)) {
+        gave_up = contended_task(lock)->gave_up_on_dead;
+        drop_mutex(lock);
     }
     return gave_up;
 }
@@ -277,9 +277,9 @@ int ddblock_lock_ahead(ddblock_lock *lock)
 {
     int place = 0;
 
-    if (enter(lock)) {
-        place = lock->tasks[0].place;
-        leave(lock);
+    if (take_mutex(lock)) {
+        place = lock->tasks[0].queue_place;
+        drop_mutex(lock);
     }
     return place - 1;
 }

@@ -17,13 +17,13 @@ void sightings_before_step(struct lock_task *task, struct event *event)
     }
 }
 
-static void keep_observation(const struct lock_task *task)
+static void save_observation(const struct lock_task *task)
 {
     (void)sightings_watch(&task->lock->engine->sightings, task->task.id,
                           &task->machine.observation);
 }
 
-/* Stops watching the lock that was acquired, and the busy slots that it passed on its way. A slot
+/* Stops watching the lock that was acquired, and the busy slots that were tried before it. A slot
  * stays watched if it has not been renewed since an earlier acquisition saw it. */
 static void unwatch_acquired(const struct lock_task *task)
 {
@@ -53,13 +53,14 @@ static void follow_slot(struct lock_task *task)
     const struct lock_id *id = task->lock->slots->ids[task->machine.slot - 1];
 
     if (id != task->task.id) {
-        keep_observation(task);
+        save_observation(task);
         task->task.id = id;
         task->changed_slot = true;
     }
 }
 
-/* The process may be killed during such a wait, so it must be able to export the sighting early. */
+/* True while the machine waits for the lease of a holder that looks dead. The process may be killed
+ * meanwhile, so the observation is saved at once, for the program to export. */
 static bool waits_for_dead_holder(const struct machine *machine)
 {
     return machine->state == STATE_WAITING &&
@@ -76,7 +77,7 @@ void sightings_after_step(struct lock_task *task, enum notice notice, struct ins
         follow_slot(task);
     }
     if ((notice == NOTICE_NOT_ACQUIRED && machine->observing) || waits_for_dead_holder(machine)) {
-        keep_observation(task);
+        save_observation(task);
     } else if (notice == NOTICE_ACQUIRED) {
         unwatch_acquired(task);
     } else if (notice == NOTICE_RELEASED && machine->config.kind == DDBLOCK_FAIL_OPEN) {

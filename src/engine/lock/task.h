@@ -17,20 +17,20 @@ struct lock_task {
 
     /* Only for the thread that runs the loop. */
     struct prefetch *prefetch; /* reads the locks that are acquired next; NULL if there are none */
-    bool troubled;             /* a failure was logged, but no recovery yet */
+    bool failing;              /* a failure was logged, but no recovery yet */
     bool was_reading;          /* a read was under way before the last step */
     /* The machine has moved to another slot, and has not yet been given that slot's sighting. */
     bool changed_slot;
 
     /* The thread that runs the loop writes these with the mutex held. Other threads need the mutex
      * to read them. */
-    struct machine machine;      /* once it runs, only machine_step changes it */
-    char *failure;               /* the backend's message for the last failed request, or NULL */
-    struct seen *holder;         /* who holds the lock or took it from us; NULL if unknown */
-    struct seen *previous;       /* the holder from whom it was taken over, or NULL */
-    struct instant take_over_at; /* when the holder's lease ends unless it renews, or never */
+    struct machine machine;       /* once it runs, only machine_step changes it */
+    char *failure;                /* the backend's message for the last failed request, or NULL */
+    struct seen_holder *holder;   /* who holds the lock or took it from us; NULL if unknown */
+    struct seen_holder *previous; /* the holder from whom it was taken over, or NULL */
+    struct instant take_over_at;  /* when the holder's lease ends unless it renews, or never */
     ddblock_origin origin;
-    int32_t place;        /* position in the lock's queue, from 1; 0 if not queued */
+    int32_t queue_place;  /* position in the lock's queue, from 1; 0 if not queued */
     uint8_t holder_slot;  /* the slot that `holder` was seen in */
     bool gave_up_on_dead; /* blames_dead_holder, as of when the acquisition failed */
     /* True if the acquisition would have failed by now without the option keep_trying. view.cause

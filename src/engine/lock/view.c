@@ -31,7 +31,7 @@ void view_apply(struct lock_view *view, enum notice notice, ddblock_status statu
         break;
     case NOTICE_NOT_ACQUIRED:
         view->acquired = status;
-        view->answered = true;
+        view->concluded = true;
         view->state = DDBLOCK_STATE_RELEASED;
         break;
     case NOTICE_AT_RISK:
@@ -51,14 +51,14 @@ void view_apply(struct lock_view *view, enum notice notice, ddblock_status statu
         view->state = DDBLOCK_STATE_RELEASED;
         break;
     case NOTICE_RELEASED:
-        view->answered = true;
+        view->concluded = true;
         view->released = status;
         view->state = DDBLOCK_STATE_RELEASED;
         break;
     }
 }
 
-void view_keep_cause(struct lock_view *view, const ddblock_error *cause)
+void view_set_cause(struct lock_view *view, const ddblock_error *cause)
 {
     if (cause->status != DDBLOCK_OK) {
         free(view->cause);
@@ -89,12 +89,12 @@ bool view_is_held(const struct lock_view *view)
            !view->releasing;
 }
 
-bool view_let_go(struct lock_view *view)
+bool view_begin_release(struct lock_view *view)
 {
     if (view->releasing) {
         return false;
     }
     view->releasing = true;
     atomic_store_explicit(&view->deadline_ns, INT64_MIN, memory_order_release);
-    return !view->answered;
+    return !view->concluded;
 }

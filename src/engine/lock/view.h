@@ -11,7 +11,7 @@
 #include "store/item_data.h"
 
 /* What was last read about another holder. */
-struct seen {
+struct seen_holder {
     struct record record;
     struct item_data data;
     struct instant read_at; /* when it was last seen */
@@ -29,7 +29,7 @@ struct lock_view {
     ddblock_status cause_status; /* why it was not acquired, is at risk, was lost or not released */
     char *cause;                 /* NULL if there is none, or no memory for it */
     bool releasing;              /* the release has begun: the lock is no longer held */
-    bool answered;               /* the release is over; its outcome is in `released` */
+    bool concluded;              /* not acquired, released or ended: no more results will come */
     bool exported;               /* the task has stopped for an export, with the lock held */
     bool ended;                  /* the loop has finished with the task */
     uint32_t renewals;           /* counts the renewals that moved the deadline */
@@ -48,8 +48,8 @@ struct instant view_deadline(const struct lock_view *view);
 /* Changes the state as the notice says. For NOTICE_ACQUIRED, set the token first. */
 void view_apply(struct lock_view *view, enum notice notice, ddblock_status status);
 
-/* Remembers the cause, unless its status is DDBLOCK_OK. */
-void view_keep_cause(struct lock_view *view, const ddblock_error *cause);
+/* Replaces the cause, unless its status is DDBLOCK_OK. */
+void view_set_cause(struct lock_view *view, const ddblock_error *cause);
 
 /* Copies the cause to error, unless status is DDBLOCK_OK. Returns status. */
 ddblock_status view_cause(const struct lock_view *view, ddblock_status status,
@@ -62,6 +62,6 @@ ddblock_status view_outcome(const struct lock_view *view, ddblock_error *error);
 bool view_is_held(const struct lock_view *view);
 
 /* Marks the lock as no longer held. Returns true if the caller must now post the release. */
-bool view_let_go(struct lock_view *view);
+bool view_begin_release(struct lock_view *view);
 
 #endif

@@ -31,14 +31,14 @@ struct instant call_end(int64_t timeout_ms)
     return instant_add(clock_now(), duration_from_ms(timeout_ms));
 }
 
-static bool is_told(struct engine *engine, const struct call *call)
+static bool is_woken(struct engine *engine, const struct call *call)
 {
-    bool told;
+    bool woken;
 
     (void)pthread_mutex_lock(&engine->mutex);
-    told = call->told;
+    woken = call->woken;
     (void)pthread_mutex_unlock(&engine->mutex);
-    return told;
+    return woken;
 }
 
 /* Runs the loop until the call has its result, its time is over, or no request is under way, and
@@ -59,7 +59,7 @@ static void run_loop(struct engine *engine, const struct call *call, struct inst
     engine->runner = RUNNER_CALL;
     (void)pthread_mutex_unlock(&engine->mutex);
     next = engine_iterate(engine);
-    while (loop_is_ready(loop) && !loop_is_idle(loop) && !is_told(engine, call) &&
+    while (loop_is_ready(loop) && !loop_is_idle(loop) && !is_woken(engine, call) &&
            instant_before(clock_now(), end)) {
         backend_wait(engine->backend, instant_min(next, end));
         next = engine_iterate(engine);
@@ -78,11 +78,11 @@ static void run_loop(struct engine *engine, const struct call *call, struct inst
 }
 
 /* Waits while another thread runs the loop. With the mutex held. */
-static void sleep_until_told(struct engine *engine, struct call *call, struct instant end)
+static void sleep_until_woken(struct engine *engine, struct call *call, struct instant end)
 {
     int rc = 0;
 
-    while (!call->told && rc != ETIMEDOUT) {
+    while (!call->woken && rc != ETIMEDOUT) {
         if (instant_is_never(end)) {
             rc = pthread_cond_wait(&call->condition, &engine->mutex);
         } else {
@@ -107,19 +107,19 @@ bool call_wait(struct engine *engine, struct call **list, struct instant end)
     } else if (engine->posted_first != NULL) {
         engine_wake(engine);
     }
-    sleep_until_told(engine, &call, end);
+    sleep_until_woken(engine, &call, end);
     while (*link != &call) {
         link = &(*link)->next;
     }
     *link = call.next;
     (void)pthread_cond_destroy(&call.condition);
-    return call.told;
+    return call.woken;
 }
 
 void calls_wake(struct call *list)
 {
     for (struct call *call = list; call != NULL; call = call->next) {
-        call->told = true;
+        call->woken = true;
         (void)pthread_cond_signal(&call->condition);
     }
 }

@@ -13,7 +13,7 @@
 struct call {
     struct call *next;
     pthread_cond_t condition;
-    bool told;
+    bool woken;
 };
 
 /* Returns the instant at which a wait of timeout_ms from now ends. */
