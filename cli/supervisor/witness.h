@@ -4,8 +4,9 @@
  * only learns that the command has stopped or ended, which kill(1) or cpulimit(1) can cause too.
  * The witness blocks all signals, so those that the group gets stay pending, and /proc shows them.
  *
- * It does take SIGHUP, SIGINT and SIGQUIT, and notes when they came. That tells a daemon that the
- * command's trap has started from a process that the signal has orphaned (daemons.h). */
+ * It does take SIGHUP, SIGINT and SIGQUIT, and notes when they came. That distinguishes two kinds
+ * of orphan: a daemon started by the command's trap, and a child whose parent the signal killed
+ * (daemons.h). */
 #ifndef SUPERVISOR_WITNESS_H
 #define SUPERVISOR_WITNESS_H
 

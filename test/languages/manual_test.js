@@ -25,8 +25,7 @@ const SOURCES = {
     "Node.js": read("bindings/node/index.d.ts")
 };
 
-/* For each language: what holds the options of stores, clients and acquisitions, an option in it, and the members that
- * are no features. */
+/* For each language: a pattern for the structs of options, a pattern for one option, and the names to ignore. */
 const OPTIONS = {
     C: [/^typedef struct ddblock_(?:dynamodb|client|acquire)_options \{(.*?)^\}/gms, /(\w+);/g,
         ["size", "user", "log_user", "credentials_user", "data_size", "next_count", "gap_before_ms", "gap_after_ms",

@@ -141,7 +141,7 @@ TEST_WITH(a_file_with_two_names, set_up, temp_dir_tear_down)
     expect(dir->file, DDBLOCK_INVALID, WORDS("good place: ", "bad file: ", "a hard link"));
 }
 
-/* access(2) asks for the real user: not for root. */
+/* Root may write anywhere, and access(2) checks the real user id, so change that too. */
 TEST_WITH(a_directory_that_is_not_ours, set_up, temp_dir_tear_down)
 {
     struct temp_dir *dir = *state;

@@ -1,5 +1,5 @@
 /* programs.test.js - programs as people write them for dynamodb-lock-client, run with that package and with the
- * drop-in: they print the same. The eighth is a suite of jest's with a mocked dynamodb, jest/orders.jest.js. */
+ * drop-in: they print the same. jest/orders.jest.js does the same under Jest, with a mocked dynamodb. */
 "use strict";
 
 const assert = require("assert");

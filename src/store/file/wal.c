@@ -114,7 +114,12 @@ void file_wal_copy(sqlite3 *db)
     /* The checkpoint runs under one of SQLite's read locks, which prevents a reset of the log. But
      * each read lock has a read mark, a position in the log, and a checkpoint stops at the mark of
      * any lock that is held. If our lock's mark is stale and stops it early, we try again under the
-     * other lock, so that the checkpoint can clear the stale mark. */
+     * other lock, so that the checkpoint can clear the stale mark.
+     *
+     * The checkpoint may ask for our shared lock exclusively, which breaks a rule of xShmLock: "It
+     * cannot transition between SHARED and EXCLUSIVE" (sqlite3.h). Normal builds return
+     * SQLITE_BUSY; with SQLITE_DEBUG an assertion fails. These locks are needed only while SQLite
+     * before 3.51.3 is supported. */
     static const enum log_lock locks[] = {LOCK_READ_4, LOCK_READ_3};
     int frames = 1;
     int copied = 0;
