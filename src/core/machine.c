@@ -73,21 +73,16 @@ void exported_lock_restart_clock(struct exported_lock *exported, struct instant 
     }
 }
 
-static bool is_held(enum machine_state state)
-{
-    return state == STATE_HELD || state == STATE_RENEWING || state == STATE_CHECKING;
-}
-
 static bool is_acquiring(enum machine_state state)
 {
-    return state == STATE_WAIT_LISTED || state == STATE_ACQUIRING || state == STATE_READING_BACK ||
-           state == STATE_WAITING || state == STATE_POLLING || state == STATE_DELAYED;
+    return state != STATE_IDLE && state_is_before_holding(state);
 }
 
 struct instant machine_deadline(const struct machine *machine)
 {
-    return is_held(machine->state) && machine->announced ? machine->deadline
-                                                         : (struct instant){INT64_MIN};
+    bool program_holds = state_is_holding(machine->state) && machine->announced;
+
+    return program_holds ? machine->deadline : (struct instant){INT64_MIN};
 }
 
 bool machine_is_out_of_the_way(const struct machine *machine)
@@ -127,7 +122,7 @@ static void cancel(const struct step *step)
 {
     struct machine *machine = step->machine;
 
-    if (is_held(machine->state) && !machine->announced && !machine->giving_back) {
+    if (state_is_holding(machine->state) && !machine->announced && !machine->giving_back) {
         hold_give_back(step, DDBLOCK_CANCELLED);
     }
     if (!is_acquiring(machine->state)) {
@@ -145,9 +140,10 @@ static void release(const struct step *step)
 
     if (machine->state == STATE_IDLE) {
         machine_move(machine, STATE_ENDED);
-    } else if (is_acquiring(machine->state) || (is_held(machine->state) && !machine->announced)) {
+    } else if (is_acquiring(machine->state) ||
+               (state_is_holding(machine->state) && !machine->announced)) {
         cancel(step);
-    } else if (machine->state == STATE_LOST || is_held(machine->state)) {
+    } else if (machine->state == STATE_LOST || state_is_holding(machine->state)) {
         machine->release_wanted = true;
         if (machine->under_way == REQUEST_NONE) {
             release_start(step);
@@ -160,7 +156,7 @@ static void request_export(const struct step *step)
 {
     struct machine *machine = step->machine;
 
-    if (is_held(machine->state) && machine->announced) {
+    if (state_is_holding(machine->state) && machine->announced) {
         machine->export_wanted = true;
         if (machine->under_way == REQUEST_NONE) {
             hold_export(step);
@@ -254,9 +250,9 @@ static struct instant wake_at(const struct machine *machine)
     default:
         break;
     }
-    if (is_held(machine->state) && machine->lapsed) {
+    if (state_is_holding(machine->state) && machine->lapsed) {
         at = instant_min(at, machine->regain_until);
-    } else if (is_held(machine->state)) {
+    } else if (state_is_holding(machine->state)) {
         at = instant_min(at, !machine->announced ? machine->announce_at
                              : machine->at_risk  ? machine->deadline
                                                  : hold_risk_at(machine));
@@ -290,7 +286,7 @@ struct effects machine_step(struct machine *machine, const struct event *event)
     assert(machine->state != STATE_ENDED);
     learn_from_engine(machine, event);
     /* Check the deadline before handling any event, because the host may have been suspended. */
-    if (is_held(machine->state) && !instant_before(event->now, machine->deadline)) {
+    if (state_is_holding(machine->state) && !instant_before(event->now, machine->deadline)) {
         hold_lease_ended(&step);
     }
     switch (event->kind) {

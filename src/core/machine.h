@@ -90,8 +90,8 @@ struct exported_lock {
     size_t mine_count;                /* 1 … GUIDS_MAX */
 };
 
-/* The order matters: all states of acquiring are below STATE_HELD, and all states of holding,
- * releasing and cleaning up are at or above it. */
+/* The states are in three groups: before, while and after the lock is held. Only the three
+ * functions below rely on this order. */
 enum machine_state {
     STATE_IDLE,         /* before the acquisition */
     STATE_WAIT_LISTED,  /* behind another acquisition of the same lock by the same client */
@@ -112,6 +112,23 @@ enum machine_state {
     STATE_ENDED,        /* nothing is held or under way, and nothing more will happen */
     STATES,
 };
+
+static inline bool state_is_before_holding(enum machine_state state)
+{
+    return state < STATE_HELD;
+}
+
+/* The machine may be holding the lock before it gives it to the program: see machine.announced. */
+static inline bool state_is_holding(enum machine_state state)
+{
+    return state >= STATE_HELD && state <= STATE_CHECKING;
+}
+
+/* Also true after an acquisition was given up. */
+static inline bool state_is_after_holding(enum machine_state state)
+{
+    return state > STATE_CHECKING;
+}
 
 enum loss {
     LOSS_NONE,

@@ -147,7 +147,7 @@ static void narrate(struct world *world, size_t who, const struct event *event,
     struct instant deadline = machine_deadline(&actor->machine);
     bool withheld = actor->machine.withheld_count != before->withheld_count;
     bool settles = actor->machine.state == STATE_HELD && !actor->machine.announced &&
-                   before->state < STATE_HELD;
+                   state_is_before_holding(before->state);
     struct line line = {0};
 
     line_add_event(&line, event);

@@ -137,7 +137,7 @@ static void log_failure(const struct lock_task *task, const char *name)
         task->failure != NULL ? task->failure : ddblock_status_text(machine->last_failure);
     struct duration left = instant_until(clock_now(), machine_deadline(machine));
 
-    if (machine->state < STATE_HELD) {
+    if (state_is_before_holding(machine->state)) {
         engine_log(task->lock->engine, DDBLOCK_LOG_WARNING, LOG_TOPIC_GENERAL,
                    "%s: a %s the lock failed and is retried: %s", name,
                    task->was_reading ? "read of" : "write to", failure);
@@ -161,8 +161,8 @@ void lock_log_outage(struct lock_task *task)
     char name[128];
 
     if (task->lock->engine->log == NULL || failing == task->failing ||
-        machine->state > STATE_CHECKING ||
-        (machine->state < STATE_HELD && machine->seen.kind == RECORD_UNKNOWN)) {
+        state_is_after_holding(machine->state) ||
+        (state_is_before_holding(machine->state) && machine->seen.kind == RECORD_UNKNOWN)) {
         return;
     }
     task->failing = failing;

@@ -124,11 +124,11 @@ static void publish_take_over_time(struct lock_task *task, enum notice notice)
 
     if (task->task.limit > 1 && !machine->observing) {
         /* The machine is moving to another slot, but take_over_at still belongs to seen_slot. */
-        if (machine->state < STATE_HELD && machine->slot != machine->seen_slot &&
+        if (state_is_before_holding(machine->state) && machine->slot != machine->seen_slot &&
             machine->seen_slot != 0) {
             task->take_over_at = machine->take_over_at;
         }
-    } else if (machine->state < STATE_HELD || notice == NOTICE_NOT_ACQUIRED) {
+    } else if (state_is_before_holding(machine->state) || notice == NOTICE_NOT_ACQUIRED) {
         task->take_over_at = machine->observing ? machine->take_over_at : INSTANT_NEVER;
     }
 }
@@ -140,7 +140,7 @@ static bool publish_queue_place(struct lock_task *task)
     int32_t before = task->queue_place;
     size_t ahead = queue_ahead(machine);
 
-    task->queue_place = machine->queue.number == 0 || machine->state >= STATE_HELD
+    task->queue_place = machine->queue.number == 0 || !state_is_before_holding(machine->state)
                             ? 0
                             : 1 + (int32_t)(ahead < QUEUE_LENGTH ? ahead : QUEUE_LENGTH);
     return task->queue_place != before;
@@ -171,7 +171,7 @@ static void publish_renewal(struct lock_task *task, const struct store_reply *re
 
 static bool is_persisting(const struct lock_task *task)
 {
-    return task->machine.persisting && task->machine.state < STATE_HELD;
+    return task->machine.persisting && state_is_before_holding(task->machine.state);
 }
 
 /* Returns true if the flag has changed. */

@@ -116,16 +116,16 @@ void metrics_reply(ddblock_metrics *metrics, const struct outcome *outcome)
 }
 
 /* True while the program holds the lock. */
-static bool is_held(const struct machine *machine)
+static bool program_holds(const struct machine *machine)
 {
-    return machine->announced && machine->state >= STATE_HELD && machine->state <= STATE_CHECKING;
+    return machine->announced && state_is_holding(machine->state);
 }
 
 /* True while the program waits for the lock, which includes the settle time after a take-over. */
-static bool is_waiting(const struct machine *machine)
+static bool program_waits(const struct machine *machine)
 {
-    return machine->state > STATE_IDLE && machine->state <= STATE_CHECKING && !machine->announced &&
-           !machine->giving_back;
+    return machine->state != STATE_IDLE && !state_is_after_holding(machine->state) &&
+           !machine->announced && !machine->giving_back;
 }
 
 static bool is_sweeping(enum machine_state state)
@@ -140,8 +140,8 @@ struct metrics_before metrics_before(const struct machine *machine)
         .loss = machine->loss,
         .deadline = machine->deadline,
         .withheld_count = machine->withheld_count,
-        .held = is_held(machine),
-        .waiting = is_waiting(machine),
+        .held = program_holds(machine),
+        .waiting = program_waits(machine),
     };
 }
 
@@ -272,8 +272,8 @@ void metrics_step(ddblock_metrics *metrics, const struct metrics_before *before,
     bool released = effects->notice == NOTICE_RELEASED && machine->loss == LOSS_NONE;
 
     /* Unsigned arithmetic wraps, so this works for a decrease too. */
-    set(&metrics->locks_held, metrics->locks_held + is_held(machine) - before->held);
-    set(&metrics->locks_waiting, metrics->locks_waiting + is_waiting(machine) - before->waiting);
+    set(&metrics->locks_held, metrics->locks_held + program_holds(machine) - before->held);
+    set(&metrics->locks_waiting, metrics->locks_waiting + program_waits(machine) - before->waiting);
     set(&metrics->locks_sweeping,
         metrics->locks_sweeping + is_sweeping(machine->state) - is_sweeping(before->state));
     if (before->state == STATE_IDLE && machine->state != STATE_ENDED) {
