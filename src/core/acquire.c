@@ -237,27 +237,29 @@ static void acquire_applied(const struct step *step)
     acquire_written(step, guid_set_newest(&machine->mine), step->event->outcome->token);
 }
 
-/* Updates the guid set with what the reply shows about the last write. */
+/* Updates machine.mine with what the reply shows about our last write. Its guid is dropped if the
+ * write is known not to have been applied, and marked as in doubt if that is unknown. */
 static void note_guid(const struct step *step)
 {
     struct machine *machine = step->machine;
     const struct outcome *outcome = step->event->outcome;
-    bool told = outcome->kind == OUTCOME_REFUSED || outcome->kind == OUTCOME_FOUND;
+    bool write_failed = outcome->kind == OUTCOME_FAILED && machine->state == STATE_ACQUIRING;
 
     if (machine->state == STATE_POLLING || outcome->kind == OUTCOME_APPLIED) {
         return;
     }
-    if (told && outcome->record.kind == RECORD_UNKNOWN) {
+    if (outcome_is_found_or_refused(outcome) && outcome->record.kind == RECORD_UNKNOWN) {
         /* The refusal did not include the item. Only a read can show whether it has our guid. */
         return;
     }
-    if (told || (outcome->kind == OUTCOME_FAILED && machine->state == STATE_ACQUIRING)) {
+    if (outcome_is_found_or_refused(outcome) || write_failed) {
         if (!foreign_guid_is(&outcome->record.guid, &guid_set_newest(&machine->mine)->guid)) {
             guid_set_drop_newest(&machine->mine);
         }
         return;
     }
     guid_set_newest(&machine->mine)->in_doubt = true;
+    /* The store may still apply the write minutes from now, as a "ghost". */
     machine->ghosts_until = instant_add(step->event->now, pace_ghost_life(&machine->config));
 }
 
@@ -284,7 +286,7 @@ void acquire_reply(const struct step *step)
         acquire_give_up(step, DDBLOCK_CANCELLED);
         return;
     }
-    if (outcome->kind == OUTCOME_IN_DOUBT || outcome->kind == OUTCOME_FAILED) {
+    if (outcome_is_failure(outcome)) {
         acquire_unanswered(step);
         return;
     }

@@ -7,8 +7,8 @@
 #include "base/status.h"
 #include "core/machine_internal.h"
 
-static void ask(struct inspection *inspection, const struct event *event, struct effects *effects,
-                enum request_kind kind)
+static void send_request(struct inspection *inspection, const struct event *event,
+                         struct effects *effects, enum request_kind kind)
 {
     struct request *request = &effects->request;
 
@@ -35,8 +35,14 @@ static void end(struct inspection *inspection, ddblock_status status)
     inspection->status = status;
 }
 
-/* Judges the current item after a break was refused. */
-static void judge(struct inspection *inspection, const struct record *record)
+static void end_read(struct inspection *inspection, const struct record *record)
+{
+    inspection->record = *record;
+    end(inspection, DDBLOCK_OK);
+}
+
+/* Judges the current item after a break or a reset was refused. */
+static void judge_break_or_reset(struct inspection *inspection, const struct record *record)
 {
     bool ours = foreign_guid_is(&record->guid, &inspection->guid);
     bool gone = inspection->kind == REQUEST_BREAK_CLOSED && record->kind == RECORD_ABSENT;
@@ -46,7 +52,7 @@ static void judge(struct inspection *inspection, const struct record *record)
                    record->token == inspection->observed_token;
 
     inspection->record = *record;
-    if (inspection->kind == REQUEST_READ_LATEST || ours || (gone && inspection->in_doubt)) {
+    if (ours || (gone && inspection->in_doubt)) {
         end(inspection, DDBLOCK_OK);
     } else if (inspection->in_doubt && !renewed) {
         /* An earlier try that got no reply may have broken the lock, and let another holder in. */
@@ -67,7 +73,8 @@ static void judge_raise(struct inspection *inspection, const struct record *reco
     end(inspection, raised ? DDBLOCK_OK : DDBLOCK_NOT_ACQUIRED);
 }
 
-static void failed(struct inspection *inspection, const struct event *event, enum request_kind kind)
+static void retry_or_end(struct inspection *inspection, const struct event *event,
+                         enum request_kind kind)
 {
     ddblock_status status = event->outcome->status;
 
@@ -84,24 +91,26 @@ static void failed(struct inspection *inspection, const struct event *event, enu
     }
 }
 
-static void reply(struct inspection *inspection, const struct event *event, struct effects *effects)
+static void handle_reply(struct inspection *inspection, const struct event *event,
+                         struct effects *effects)
 {
     const struct outcome *outcome = event->outcome;
-    bool told = outcome->kind == OUTCOME_FOUND || outcome->kind == OUTCOME_REFUSED;
-    enum request_kind answered = inspection->under_way;
+    enum request_kind replied_to = inspection->under_way;
 
     inspection->under_way = REQUEST_NONE;
     if (outcome->kind == OUTCOME_APPLIED ||
-        (outcome->kind == OUTCOME_FOUND && answered == REQUEST_LIST)) {
+        (outcome->kind == OUTCOME_FOUND && replied_to == REQUEST_LIST)) {
         end(inspection, DDBLOCK_OK);
-    } else if (told && outcome->record.kind == RECORD_UNKNOWN) {
-        ask(inspection, event, effects, REQUEST_READ_LATEST);
-    } else if (told && inspection->kind == REQUEST_RAISE) {
+    } else if (outcome_is_failure(outcome)) {
+        retry_or_end(inspection, event, replied_to);
+    } else if (outcome->record.kind == RECORD_UNKNOWN) {
+        send_request(inspection, event, effects, REQUEST_READ_LATEST);
+    } else if (inspection->kind == REQUEST_READ_LATEST) {
+        end_read(inspection, &outcome->record);
+    } else if (inspection->kind == REQUEST_RAISE) {
         judge_raise(inspection, &outcome->record);
-    } else if (told) {
-        judge(inspection, &outcome->record);
     } else {
-        failed(inspection, event, answered);
+        judge_break_or_reset(inspection, &outcome->record);
     }
 }
 
@@ -112,10 +121,10 @@ struct effects inspection_step(struct inspection *inspection, const struct event
     assert(!inspection->ended);
     if (event->kind == EVENT_REPLY) {
         assert(inspection->under_way != REQUEST_NONE);
-        reply(inspection, event, &effects);
+        handle_reply(inspection, event, &effects);
     } else if (inspection->under_way == REQUEST_NONE &&
                !instant_before(event->now, inspection->resume_at)) {
-        ask(inspection, event, &effects, inspection->kind);
+        send_request(inspection, event, &effects, inspection->kind);
     }
     if (!inspection->ended && inspection->under_way == REQUEST_NONE) {
         effects.wake_at = inspection->resume_at;

@@ -96,7 +96,7 @@ static void count_reply(struct sim_lock *lock, const struct effects *effects,
                         const struct outcome *outcome)
 {
     uint64_t *counts = lock->process->world->coverage.counts;
-    bool told = outcome->kind == OUTCOME_REFUSED || outcome->kind == OUTCOME_FOUND;
+    bool found_or_refused = outcome_is_found_or_refused(outcome);
     bool held = lock->task.machine.state == STATE_HELD;
 
     if (outcome->kind == OUTCOME_IN_DOUBT) {
@@ -105,8 +105,9 @@ static void count_reply(struct sim_lock *lock, const struct effects *effects,
         counts[COUNTER_DOUBTS_ACQUIRE] +=
             lock->write == WRITE_ACQUIRE || lock->write == WRITE_TAKE_OVER;
     }
-    counts[COUNTER_RECOGNISED] += told && effects->notice == NOTICE_ACQUIRED;
-    counts[COUNTER_RENEWED_AFTER_DOUBT] += told && held && effects->notice != NOTICE_ACQUIRED;
+    counts[COUNTER_RECOGNISED] += found_or_refused && effects->notice == NOTICE_ACQUIRED;
+    counts[COUNTER_RENEWED_AFTER_DOUBT] +=
+        found_or_refused && held && effects->notice != NOTICE_ACQUIRED;
     counts[COUNTER_SWEPT] += outcome->kind == OUTCOME_APPLIED &&
                              lock->task.machine.state == STATE_SWEEP_WAIT &&
                              effects->notice == NOTICE_NONE;
@@ -130,7 +131,7 @@ static void tell_answer(struct sim_lock *lock, const struct outcome *outcome)
         .kind = HISTORY_ANSWER,
         .write = lock->write,
         .item = lock->item,
-        .failed = outcome->kind == OUTCOME_FAILED || outcome->kind == OUTCOME_IN_DOUBT,
+        .failed = outcome_is_failure(outcome),
         .shown = shown_by(&outcome->record),
     };
 

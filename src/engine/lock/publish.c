@@ -15,8 +15,7 @@
 
 static bool is_failure(const struct store_reply *reply)
 {
-    return reply != NULL &&
-           (reply->outcome.kind == OUTCOME_FAILED || reply->outcome.kind == OUTCOME_IN_DOUBT);
+    return reply != NULL && outcome_is_failure(&reply->outcome);
 }
 
 /* True if the last heartbeat's timeout was too short to blame the store: under 500 ms, which even a
