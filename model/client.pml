@@ -65,7 +65,7 @@ inline doubt_newest()
 }
 
 /* Entry x is confirmed. The time from which it was dated is in the deadline by now. */
-inline settle(x)
+inline keep_only(x)
 {
     j = C.guid[x];
     for (k : 0 .. GUIDS - 1) {
@@ -137,7 +137,7 @@ inline acquire_written(x)
     :: !IS_CLOSED(c) && C.left[x] > 0 ->
         C.deadline = C.left[x];
         C.token = C.told.token;
-        settle(x);
+        keep_only(x);
         unobserve();
         begin_run();
         MOVE(HELD)
@@ -145,7 +145,7 @@ inline acquire_written(x)
         C.seen_guid = C.guid[x];
         C.seen_token = C.told.token;
 #ifndef MUTANT_LATE_NOT_SETTLED
-        settle(x);
+        keep_only(x);
 #endif
         C.observing = 1;
         C.wait = 0;
@@ -176,7 +176,7 @@ inline observe_holder()
 }
 
 /* The item was received: refused by it, or read. */
-inline wait_item()
+inline wait_handle_item()
 {
     find_own(C.told.guid);
     if
@@ -205,7 +205,7 @@ inline wait_item()
 }
 
 /* What the reply shows about the guid that was sent last. */
-inline note_guid()
+inline update_own_guids()
 {
     if
     :: C.state == POLLING || outcome == APPLIED || outcome == BARE_REFUSED
@@ -221,7 +221,7 @@ inline note_guid()
 
 inline acquire_reply()
 {
-    note_guid();
+    update_own_guids();
     if
     :: quit -> todo = DO_GIVE_UP
     :: !quit && (outcome == IN_DOUBT || outcome == FAILED) -> MOVE(DELAYED)
@@ -232,7 +232,7 @@ inline acquire_reply()
         found = C.count - 1;
         acquire_written(found)
     :: !quit && outcome == BARE_REFUSED -> MOVE(READING_BACK); send(READ)
-    :: else -> wait_item()
+    :: else -> wait_handle_item()
     fi
 }
 
@@ -257,13 +257,13 @@ inline lose(how)
 #define IS_ANOTHERS_TOKEN false
 #endif
 
-inline renewed(x)
+inline handle_renewal(x)
 {
     if
     :: C.left[x] > C.deadline -> C.deadline = C.left[x]
     :: else
     fi;
-    settle(x);
+    keep_only(x);
     MOVE(HELD)
 }
 
@@ -276,7 +276,7 @@ inline hold_reply()
 #ifdef MUTANT_DEADLINE_FROM_REPLY
         C.left[found] = LIFE;
 #endif
-        renewed(found)
+        handle_renewal(found)
     :: outcome == BARE_REFUSED -> MOVE(CHECKING); send(READ)
     :: outcome == REFUSED || outcome == FOUND -> /* is the item still ours? */
         if
@@ -286,7 +286,7 @@ inline hold_reply()
 #ifdef MUTANT_OWN_DATED_FROM_NOW
             C.left[found] = LIFE;
 #endif
-            renewed(found)
+            handle_renewal(found)
         fi
     :: outcome == FAILED && C.state == RENEWING -> drop_newest(); MOVE(HELD)
     :: else ->
@@ -301,7 +301,7 @@ inline hold_reply()
 
 #define RELEASE_TIME_IS_OVER (!IS_CLOSED(c) && !C.giving_back && C.deadline == 0)
 
-inline release_again()
+inline retry_release()
 {
     if
     :: quit || RELEASE_TIME_IS_OVER ->
@@ -329,10 +329,10 @@ inline release_refused()
 }
 
 /* The release after an acquisition was given up, or of a lost lock. */
-inline courtesy_reply()
+inline handle_cleanup_reply()
 {
     if
-    :: C.giving_back && (outcome == IN_DOUBT || outcome == FAILED) -> release_again()
+    :: C.giving_back && (outcome == IN_DOUBT || outcome == FAILED) -> retry_release()
     :: else -> todo = DO_FINISH; answer = TOLD_LOST
     fi
 }
@@ -340,14 +340,14 @@ inline courtesy_reply()
 inline release_reply()
 {
     if
-    :: C.giving_back || C.loss != LOSS_NONE -> courtesy_reply()
+    :: C.giving_back || C.loss != LOSS_NONE -> handle_cleanup_reply()
     :: else ->
         C.release_doubt = (C.release_doubt || outcome == IN_DOUBT);
         if
         :: outcome == APPLIED -> todo = DO_FINISH; answer = TOLD_RELEASED
         :: outcome == BARE_REFUSED -> MOVE(CONFIRMING); send(READ)
         :: outcome == REFUSED || outcome == FOUND || C.state == CONFIRMING -> release_refused()
-        :: else -> release_again()
+        :: else -> retry_release()
         fi
     fi
 }
@@ -636,7 +636,7 @@ inline haunt()
 
 #if TRANSFERS
 /* The exported lock: the token, the deadline, and the whole set with its times. */
-inline request_export()
+inline handle_export()
 {
     MOVE(ENDED);
     C.state = IDLE;
@@ -745,7 +745,7 @@ proctype ours(byte c)
         }
 #if TRANSFERS
         /* The machine ends; another process continues at any later time, or too late. */
-        :: d_step { IS_OPEN_AND_HELD || (C.state == HELD && IS_CLOSED(c)) -> request_export() }
+        :: d_step { IS_OPEN_AND_HELD || (C.state == HELD && IS_CLOSED(c)) -> handle_export() }
         :: d_step { IS_HANDED(c) && (IS_CLOSED(c) || C.deadline > 0) -> adopt() }
         :: IS_HANDED(c) && !IS_CLOSED(c) && C.deadline == 0 -> todo = DO_END
 #endif

@@ -136,10 +136,10 @@ static ddblock_status acquire_options(const ddblock_acquire_options *options,
 
 /* Sets how long a job or the tool waits for a dead holder. Each of their starts may be a new
  * process that remembers nothing, so a single start must be able to watch a whole lease. */
-static void be_patient(struct machine_params *params)
+static void wait_for_dead_holders(struct machine_params *params)
 {
-    params->take_over = duration_from_ms(DDBLOCK_TAKE_OVER_WAIT_MS);
-    params->patient = true;
+    params->take_over_wait = duration_from_ms(DDBLOCK_TAKE_OVER_WAIT_MS);
+    params->take_over_wait_grows = true;
 }
 
 static struct lock_terms terms_of(const struct ddblock_client *client,
@@ -165,9 +165,9 @@ static struct lock_terms terms_of(const struct ddblock_client *client,
     };
 
     if (own->take_over_wait_ms != DDBLOCK_AUTO) {
-        params.take_over = duration_from_ms(own->take_over_wait_ms);
+        params.take_over_wait = duration_from_ms(own->take_over_wait_ms);
     } else if (job != 0) {
-        be_patient(&params);
+        wait_for_dead_holders(&params);
     }
     /* A run with the option "again" neither checks nor writes the marks of earlier runs. */
     if (own->again != 0) {
@@ -371,7 +371,7 @@ static ddblock_status start_group(ddblock_client *client, const ddblock_id *ids,
     }
     terms = terms_of(client, &own, true);
     if (schedule != NULL) {
-        be_patient(&terms.params);
+        wait_for_dead_holders(&terms.params);
     }
     terms.schedule = schedule;
     terms.gaps.alarm_ms = alarm_ms;

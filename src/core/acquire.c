@@ -6,7 +6,7 @@
 
 /* An acquisition fails once this many of its writes were confirmed too late, after the lease that
  * they started had already ended. */
-enum { LATE_MAX = 4 };
+enum { LATE_WRITES_MAX = 4 };
 
 /* When an acquisition gives up, a write of its own that got no reply may have acquired the lock.
  * The machine tries to release the lock for this long before it reports its result. That is long
@@ -15,7 +15,7 @@ enum { GIVE_BACK_MS_MAX = 10000 };
 
 /* For how long after the timeout a failed request is still retried. This equals the longest time
  * that a request waits for its reply. */
-enum { INSIST_MS_MAX = 5000 };
+enum { RETRY_AFTER_TIMEOUT_MS = 5000 };
 
 /* Returns when an acquisition gives up while it is in a wait list, behind other acquisitions of the
  * same client. It sends no requests there, so a number of attempts is converted to the time that
@@ -39,7 +39,7 @@ static struct instant wait_list_end(const struct step *step)
 
 /* Starts the timeout and the count of attempts. The acquisition then either sends its first request
  * or joins a wait list. */
-static void begin(const struct step *step)
+static void start_limits(const struct step *step)
 {
     struct machine *machine = step->machine;
 
@@ -58,7 +58,7 @@ static void begin(const struct step *step)
 
 void acquire_join_wait_list(const struct step *step)
 {
-    begin(step);
+    start_limits(step);
     step->machine->resume_at = wait_list_end(step);
     machine_move(step->machine, STATE_WAIT_LISTED);
 }
@@ -81,7 +81,7 @@ void acquire_start(const struct step *step)
 
     assert(machine->state == STATE_IDLE || machine->state == STATE_WAIT_LISTED);
     if (machine->state == STATE_IDLE) {
-        begin(step);
+        start_limits(step);
     }
     others_turn_until = others_turn_end(step);
     /* In a wait list, seen was a copy of what another acquisition saw. Drop that copy. */
@@ -89,7 +89,7 @@ void acquire_start(const struct step *step)
     if (machine->params.slots > 1) { /* start at a random slot, so that clients spread out */
         machine->slot =
             (uint8_t)(1 + (((uint64_t)machine->params.slots * step->event->random) >> 32));
-        machine->untried = machine->params.slots;
+        machine->untried_slots = machine->params.slots;
     }
     if (instant_before(step->event->now, others_turn_until) && !machine->params.fair) {
         machine->resume_at = others_turn_until;
@@ -104,7 +104,7 @@ static bool timed_out(const struct step *step)
     return !instant_before(step->event->now, step->machine->timeout_at);
 }
 
-static bool is_due(const struct step *step)
+static bool is_take_over_due(const struct step *step)
 {
     const struct machine *machine = step->machine;
 
@@ -115,13 +115,13 @@ static bool is_due(const struct step *step)
  * limit the wait for a holder. If it limited retries as well, a single transient fault would end
  * any acquisition whose timeout is 0. A request that only polls a held lock is not retried after
  * the timeout. */
-static bool may_insist(const struct step *step)
+static bool may_retry_after_timeout(const struct step *step)
 {
     const struct machine *machine = step->machine;
-    struct instant end = instant_add(machine->timeout_at, duration_from_ms(INSIST_MS_MAX));
+    struct instant end = instant_add(machine->timeout_at, duration_from_ms(RETRY_AFTER_TIMEOUT_MS));
 
     return machine->failures > 0 && instant_before(step->event->now, end) &&
-           (!machine->observing || is_due(step)) &&
+           (!machine->observing || is_take_over_due(step)) &&
            pace_may_retry(machine->failures, machine->config.tries, step->event);
 }
 
@@ -129,7 +129,7 @@ static bool may_insist(const struct step *step)
 static bool was_last_seen_busy(const struct machine *machine)
 {
     const struct record *seen = &machine->seen;
-    bool saw_every_slot = machine->untried == 0 || machine->observing;
+    bool saw_every_slot = machine->untried_slots == 0 || machine->observing;
     bool is_ours = guid_set_find(&machine->mine, &seen->guid) != NULL;
     bool has_holder = record_is_held(seen) && !seen->abandoned && !is_ours;
 
@@ -147,13 +147,13 @@ static ddblock_status timeout_result(const struct machine *machine)
 }
 
 /* Decides what to try after a delay. */
-void acquire_proceed(const struct step *step)
+void acquire_after_delay(const struct step *step)
 {
     struct machine *machine = step->machine;
 
-    if (is_due(step)) {
+    if (is_take_over_due(step)) {
         send_take_over(step);
-    } else if (timed_out(step) && !may_insist(step)) {
+    } else if (timed_out(step) && !may_retry_after_timeout(step)) {
         bool unanswered = machine->failures > 0 && machine->seen.kind == RECORD_UNKNOWN;
 
         acquire_give_up(step, unanswered ? machine->last_failure : DDBLOCK_NOT_ACQUIRED);
@@ -167,25 +167,26 @@ void acquire_proceed(const struct step *step)
     }
 }
 
-static void acquire_failed(const struct step *step, ddblock_status status)
+static void retry_or_give_up(const struct step *step, ddblock_status status)
 {
     struct machine *machine = step->machine;
-    bool outlasts_outage = machine->params.by_time && machine->contacted;
+    bool outlasts_outage = machine->params.by_time && machine->store_has_answered;
     bool has_tries_left;
     bool exhausted;
 
     machine->failures++;
     machine->last_failure = status;
     has_tries_left = pace_may_retry(machine->failures, machine->config.tries, step->event);
-    machine->cut_off = !has_tries_left && machine->contacted && !was_last_seen_busy(machine);
+    machine->cut_off =
+        !has_tries_left && machine->store_has_answered && !was_last_seen_busy(machine);
     exhausted = !has_tries_left && !outlasts_outage;
     if (exhausted && !machine->params.keep_trying) {
         acquire_give_up(step, status);
-    } else if (timed_out(step) && !may_insist(step)) {
+    } else if (timed_out(step) && !may_retry_after_timeout(step)) {
         acquire_give_up(step, machine->seen.kind == RECORD_UNKNOWN ? status : DDBLOCK_NOT_ACQUIRED);
     } else {
         if (machine->params.keep_trying && (exhausted || machine->awaits_credentials)) {
-            machine->persisting = true;
+            machine->still_trying = true;
         }
         wait_delay(step, backoff(step));
     }
@@ -209,29 +210,31 @@ void acquire_written(const struct step *step, const struct guid_sent *written, u
     machine->observing = true;
     machine->observation = (struct observation){machine->seen.guid, token, step->event->now};
     machine->take_over_at = step->event->now;
-    guid_set_confirm(&machine->mine, written);
-    machine->late++;
-    if ((machine->late >= LATE_MAX && !machine->params.keep_trying) || timed_out(step)) {
+    guid_set_confirm_expired(&machine->mine, written);
+    machine->late_writes++;
+    if ((machine->late_writes >= LATE_WRITES_MAX && !machine->params.keep_trying) ||
+        timed_out(step)) {
         acquire_give_up(step, DDBLOCK_UNAVAILABLE);
-    } else if (machine->late >= LATE_MAX) {
-        machine->persisting = true;
-        wait_delay(step, pace_backoff(machine->late, DDBLOCK_UNAVAILABLE, step->event->random));
+    } else if (machine->late_writes >= LATE_WRITES_MAX) {
+        machine->still_trying = true;
+        wait_delay(step,
+                   pace_backoff(machine->late_writes, DDBLOCK_UNAVAILABLE, step->event->random));
     } else {
         send_take_over(step);
     }
 }
 
 /* Handles the reply that an ACQUIRE or TAKE_OVER was applied. */
-static void acquire_applied(const struct step *step)
+static void handle_applied(const struct step *step)
 {
     struct machine *machine = step->machine;
-    bool closed = machine->config.kind == DDBLOCK_FAIL_CLOSED;
+    bool fails_closed = machine->config.kind == DDBLOCK_FAIL_CLOSED;
 
-    if (!closed && step->event->outcome->token == 0) {
+    if (!fails_closed && step->event->outcome->token == 0) {
         acquire_give_up(step, DDBLOCK_BAD_ITEM); /* acquired, but the token is unusable */
         return;
     }
-    if (step->answered != REQUEST_TAKE_OVER) {
+    if (step->replied_to != REQUEST_TAKE_OVER) {
         guid_set_newest(&machine->mine)->take_over_token = 0; /* the lock was free */
     }
     acquire_written(step, guid_set_newest(&machine->mine), step->event->outcome->token);
@@ -239,7 +242,7 @@ static void acquire_applied(const struct step *step)
 
 /* Updates machine.mine with what the reply shows about our last write. Its guid is dropped if the
  * write is known not to have been applied, and marked as in doubt if that is unknown. */
-static void note_guid(const struct step *step)
+static void update_own_guids(const struct step *step)
 {
     struct machine *machine = step->machine;
     const struct outcome *outcome = step->event->outcome;
@@ -263,13 +266,13 @@ static void note_guid(const struct step *step)
     machine->ghosts_until = instant_add(step->event->now, pace_ghost_life(&machine->config));
 }
 
-static void acquire_unanswered(const struct step *step)
+static void handle_failure(const struct step *step)
 {
     const struct outcome *outcome = step->event->outcome;
 
     if (outcome->kind == OUTCOME_IN_DOUBT || status_is_retryable(outcome->status) ||
         outcome->awaits_credentials) {
-        acquire_failed(step, outcome->status);
+        retry_or_give_up(step, outcome->status);
     } else {
         acquire_give_up(step, outcome->status);
     }
@@ -280,33 +283,33 @@ void acquire_reply(const struct step *step)
     struct machine *machine = step->machine;
     const struct outcome *outcome = step->event->outcome;
 
-    note_guid(step);
+    update_own_guids(step);
     machine->awaits_credentials = outcome->awaits_credentials;
     if (machine->cancelled) {
         acquire_give_up(step, DDBLOCK_CANCELLED);
         return;
     }
     if (outcome_is_failure(outcome)) {
-        acquire_unanswered(step);
+        handle_failure(step);
         return;
     }
-    machine->contacted = true;
-    machine->persisting = false;
+    machine->store_has_answered = true;
+    machine->still_trying = false;
     machine->cut_off = false;
     machine->failures = 0;
-    if (outcome->kind == OUTCOME_REFUSED && step->answered == REQUEST_TAKE_OVER) {
+    if (outcome->kind == OUTCOME_REFUSED && step->replied_to == REQUEST_TAKE_OVER) {
         machine->observing = false; /* the observed version is gone: start a new observation */
         machine->observation.token = 0;
     }
-    if (outcome->kind == OUTCOME_APPLIED && step->answered != REQUEST_JOIN) {
-        acquire_applied(step);
-    } else if (outcome->record.kind == RECORD_UNKNOWN && step->answered == REQUEST_JOIN) {
+    if (outcome->kind == OUTCOME_APPLIED && step->replied_to != REQUEST_JOIN) {
+        handle_applied(step);
+    } else if (outcome->record.kind == RECORD_UNKNOWN && step->replied_to == REQUEST_JOIN) {
         machine->queue.retry = REQUEST_NONE; /* the next poll shows why the JOIN was refused */
         wait_delay(step, queue_poll_period(step, machine->config.poll));
     } else if (outcome->record.kind == RECORD_UNKNOWN) {
         send_read(step, REQUEST_READ_LATEST, STATE_READING_BACK);
     } else {
-        wait_item(step, &outcome->record);
+        wait_handle_item(step, &outcome->record);
     }
 }
 

@@ -38,16 +38,16 @@ const struct guid_sent *guid_set_find(const struct guid_set *set,
     return NULL;
 }
 
-void guid_set_settle(struct guid_set *set, const struct guid_sent *entry)
+void guid_set_keep_only(struct guid_set *set, const struct guid_sent *entry)
 {
-    struct guid_sent settled = *entry;
+    struct guid_sent kept = *entry;
 
-    settled.in_doubt = false;
-    set->entries[0] = settled;
+    kept.in_doubt = false;
+    set->entries[0] = kept;
     set->count = 1;
 }
 
-void guid_set_confirm(struct guid_set *set, const struct guid_sent *entry)
+void guid_set_confirm_expired(struct guid_set *set, const struct guid_sent *entry)
 {
     struct guid_sent confirmed = *entry;
     size_t oldest_other = entry == &set->entries[0] ? 1 : 0;
@@ -75,7 +75,7 @@ bool guid_set_has_take_over(const struct guid_set *set)
     return false;
 }
 
-void guid_set_name(const struct guid_set *set, struct request *request)
+void guid_set_copy_to_request(const struct guid_set *set, struct request *request)
 {
     for (size_t i = 0; i < set->count; i++) {
         request->mine[i] = set->entries[i].guid;

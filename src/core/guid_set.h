@@ -45,18 +45,18 @@ const struct guid_sent *guid_set_find(const struct guid_set *set,
 /* Records that the entry's write was applied and that its lease is running. Removes all other
  * entries, because the store would refuse their writes for as long as that lease runs. The entry
  * must be in this set. */
-void guid_set_settle(struct guid_set *set, const struct guid_sent *entry);
+void guid_set_keep_only(struct guid_set *set, const struct guid_sent *entry);
 
 /* Records that the entry's write was applied although its lease is already over. The entry, which
  * must be in this set, becomes the newest. Guids in doubt stay, because their writes may still be
  * applied after somebody else has acquired and released the lock. If the set is full, the oldest of
  * them is dropped to make space; at worst, its ghost then blocks the lock for one lease. */
-void guid_set_confirm(struct guid_set *set, const struct guid_sent *entry);
+void guid_set_confirm_expired(struct guid_set *set, const struct guid_sent *entry);
 
 /* True if one of the writes may have replaced a dead holder. */
 bool guid_set_has_take_over(const struct guid_set *set);
 
 /* Copies the guids into a request's condition. */
-void guid_set_name(const struct guid_set *set, struct request *request);
+void guid_set_copy_to_request(const struct guid_set *set, struct request *request);
 
 #endif

@@ -57,13 +57,13 @@ struct instant hold_risk_at(const struct machine *machine)
 static void announce(const struct step *step)
 {
     step->machine->announced = true;
-    step->machine->told_at = step->event->now;
+    step->machine->announced_at = step->event->now;
     step->effects->notice = NOTICE_ACQUIRED;
 }
 
 /* True if the acquisition created the item. The token does not always show that: with forget_ms,
  * the first token comes from the clock and is not 1. */
-static bool is_first(const struct step *step)
+static bool created_item(const struct step *step)
 {
     const struct outcome *outcome = step->event->outcome;
 
@@ -88,14 +88,14 @@ bool hold_begin(const struct step *step, const struct guid_sent *written, uint64
         machine->token = token;
         /* While this lease runs, no other ACQUIRE or TAKE_OVER of ours can be applied: the item is
          * neither free nor the version that we observed. So their guids can be dropped. */
-        guid_set_settle(&machine->mine, written);
+        guid_set_keep_only(&machine->mine, written);
     } /* a fail-closed lock keeps all guids, to sweep for ghosts after the release */
     /* From now on, machine->seen is set only if a refused write shows that the lock is no longer
      * ours. */
     machine->seen = (struct record){0};
-    machine->origin = took_over                      ? DDBLOCK_ORIGIN_TAKEN_OVER
-                      : token <= 1 || is_first(step) ? DDBLOCK_ORIGIN_FRESH
-                                                     : DDBLOCK_ORIGIN_RELEASED;
+    machine->origin = took_over                          ? DDBLOCK_ORIGIN_TAKEN_OVER
+                      : token <= 1 || created_item(step) ? DDBLOCK_ORIGIN_FRESH
+                                                         : DDBLOCK_ORIGIN_RELEASED;
     machine->heartbeat_at = heartbeat_from(step, sent);
     machine->failures = 0;
     machine->last_failure = DDBLOCK_OK;
@@ -143,19 +143,19 @@ static enum withheld withheld_now(const struct step *step)
     const struct machine *machine = step->machine;
     const struct machine_config *config = &machine->config;
     struct instant now = step->event->now;
-    struct instant heard = step->event->touched;
+    struct instant touched = step->event->touched;
 
     if (!machine->announced) {
         return WITHHELD_NOT;
     }
-    if (instant_before(heard, machine->told_at)) {
-        heard = machine->told_at;
+    if (instant_before(touched, machine->announced_at)) {
+        touched = machine->announced_at;
     }
     if (config->max_hold.ns > 0 &&
-        !instant_before(now, instant_add(machine->told_at, config->max_hold))) {
+        !instant_before(now, instant_add(machine->announced_at, config->max_hold))) {
         return WITHHELD_MAX_HOLD;
     }
-    if (config->watchdog.ns > 0 && !instant_before(now, instant_add(heard, config->watchdog))) {
+    if (config->watchdog.ns > 0 && !instant_before(now, instant_add(touched, config->watchdog))) {
         return WITHHELD_WATCHDOG;
     }
     return WITHHELD_NOT;
@@ -163,7 +163,7 @@ static enum withheld withheld_now(const struct step *step)
 
 /* Sends the heartbeat that is due, or withholds it. If the watchdog withholds it, the program may
  * still call ddblock_lock_touch in time, so we check again several times before the deadline. */
-static void beat(const struct step *step)
+static void renew_or_withhold(const struct step *step)
 {
     struct machine *machine = step->machine;
     struct duration delay;
@@ -197,7 +197,7 @@ void hold_tick(const struct step *step)
         step->effects->notice = NOTICE_AT_RISK;
     }
     if (machine->state == STATE_HELD && !instant_before(now, machine->heartbeat_at)) {
-        beat(step);
+        renew_or_withhold(step);
     }
 }
 
@@ -205,7 +205,7 @@ void hold_tick(const struct step *step)
 void hold_renew(const struct step *step)
 {
     if (step->machine->state == STATE_HELD && step->machine->config.kind == DDBLOCK_FAIL_OPEN) {
-        beat(step);
+        renew_or_withhold(step);
     }
 }
 
@@ -292,7 +292,7 @@ void hold_lose(const struct step *step, enum loss loss)
 }
 
 /* Returns to STATE_HELD, with no request pending. */
-static void hold_on(const struct step *step)
+static void return_to_held(const struct step *step)
 {
     machine_move(step->machine, STATE_HELD);
     if (step->machine->release_wanted) {
@@ -328,7 +328,7 @@ static struct duration retry_delay_max(const struct step *step)
 
 /* Schedules a retry of a heartbeat that failed without being refused. Retries continue until the
  * deadline. */
-static void not_renewed(const struct step *step, ddblock_status status)
+static void retry_renewal(const struct step *step, ddblock_status status)
 {
     struct machine *machine = step->machine;
     struct duration left = instant_until(step->event->now, hold_renewal_end(machine));
@@ -339,10 +339,10 @@ static void not_renewed(const struct step *step, ddblock_status status)
     delay = duration_min(backoff(step), duration_scale(left, 1, 4));
     delay = duration_min(delay, retry_delay_max(step));
     machine->heartbeat_at = instant_add(step->event->now, pace_at_least_1_ms(delay));
-    hold_on(step);
+    return_to_held(step);
 }
 
-static void renewed(const struct step *step, const struct guid_sent *written)
+static void handle_renewal(const struct step *step, const struct guid_sent *written)
 {
     struct machine *machine = step->machine;
     struct instant sent = written->sent;
@@ -350,11 +350,11 @@ static void renewed(const struct step *step, const struct guid_sent *written)
 
     /* Earlier renewals that are in doubt can no longer be applied, because they require guids that
      * the item no longer has. */
-    guid_set_settle(&machine->mine, written);
+    guid_set_keep_only(&machine->mine, written);
     if (!instant_before(machine->deadline, deadline)) {
         /* This write does not extend the deadline, so the lock was not renewed. Back off before
          * trying again. */
-        not_renewed(step, DDBLOCK_UNAVAILABLE);
+        retry_renewal(step, DDBLOCK_UNAVAILABLE);
         return;
     }
     machine->deadline = deadline;
@@ -369,11 +369,11 @@ static void renewed(const struct step *step, const struct guid_sent *written)
         machine->lapsed = false;
         step->effects->notice = NOTICE_RENEWED;
     } /* if the lock is still lapsed, this write's lease is over too, and another renewal is due */
-    hold_on(step);
+    return_to_held(step);
 }
 
 /* Returns how the lock was lost, given an item that is no longer ours. */
-enum loss hold_loss(const struct machine *machine, const struct record *record)
+enum loss hold_classify_loss(const struct machine *machine, const struct record *record)
 {
     if (record->kind == RECORD_ABSENT) {
         return LOSS_GONE;
@@ -385,7 +385,7 @@ enum loss hold_loss(const struct machine *machine, const struct record *record)
 }
 
 /* Decides whether the item is still ours after a renewal was refused. */
-static void judge(const struct step *step, const struct record *record)
+static void handle_refusal(const struct step *step, const struct record *record)
 {
     struct machine *machine = step->machine;
     const struct guid_sent *own = guid_set_find(&machine->mine, &record->guid);
@@ -395,10 +395,10 @@ static void judge(const struct step *step, const struct record *record)
     if (own == NULL || record->kind != RECORD_FAIL_OPEN || record->token != machine->token ||
         record_is_released(record)) {
         machine->seen = *record;
-        hold_lose(step, hold_loss(machine, record));
+        hold_lose(step, hold_classify_loss(machine, record));
     } else {
         /* An earlier write of ours was applied. Its lease counts from when it was sent. */
-        renewed(step, own);
+        handle_renewal(step, own);
     }
 }
 
@@ -411,14 +411,14 @@ void hold_reply(const struct step *step)
 
     switch (outcome->kind) {
     case OUTCOME_APPLIED:
-        renewed(step, guid_set_newest(&machine->mine));
+        handle_renewal(step, guid_set_newest(&machine->mine));
         break;
     case OUTCOME_REFUSED:
     case OUTCOME_FOUND:
         if (outcome->record.kind == RECORD_UNKNOWN) {
             send_read(step, REQUEST_READ_LATEST, STATE_CHECKING);
         } else {
-            judge(step, &outcome->record);
+            handle_refusal(step, &outcome->record);
         }
         break;
     case OUTCOME_FAILED:
@@ -428,7 +428,7 @@ void hold_reply(const struct step *step)
         } else { /* there was no reply, or the read after a refusal failed */
             guid_set_newest(&machine->mine)->in_doubt = true;
         }
-        not_renewed(step, outcome->status);
+        retry_renewal(step, outcome->status);
         break;
     }
 }

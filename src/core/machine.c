@@ -85,19 +85,19 @@ struct instant machine_deadline(const struct machine *machine)
     return program_holds ? machine->deadline : (struct instant){INT64_MIN};
 }
 
-bool machine_is_out_of_the_way(const struct machine *machine)
+bool machine_lets_next_start(const struct machine *machine)
 {
-    bool leaves_time = machine->params.slots > 1 && machine->announced;
+    bool holds_one_of_several = machine->params.slots > 1 && machine->announced;
 
     return machine->state == STATE_LOST || machine->state == STATE_SWEEPING ||
            machine->state == STATE_SWEEP_WAIT || machine->state == STATE_ENDED ||
-           (machine->state == STATE_HELD && leaves_time);
+           (machine->state == STATE_HELD && holds_one_of_several);
 }
 
 bool machine_may_overtake(const struct machine *machine, const struct machine *first)
 {
-    bool all_taken =
-        first->state == STATE_WAITING || (first->state == STATE_POLLING && first->untried == 0);
+    bool all_taken = first->state == STATE_WAITING ||
+                     (first->state == STATE_POLLING && first->untried_slots == 0);
 
     return machine->state == STATE_WAIT_LISTED && machine->params.slots > 1 &&
            machine->params.by_time && !all_taken;
@@ -108,17 +108,17 @@ ddblock_status machine_outage(const struct machine *machine)
     if (machine->awaits_credentials || machine->cut_off) {
         return machine->last_failure;
     }
-    if (machine->contacted) {
+    if (machine->store_has_answered) {
         return DDBLOCK_OK;
     }
     if (machine->giving_back && !machine->cancelled) {
         return machine->result;
     }
-    return machine->persisting ? machine->last_failure : DDBLOCK_OK;
+    return machine->still_trying ? machine->last_failure : DDBLOCK_OK;
 }
 
 /* Cancels an acquisition: at once if it is waiting, or at the reply if a request is pending. */
-static void cancel(const struct step *step)
+static void handle_cancel(const struct step *step)
 {
     struct machine *machine = step->machine;
 
@@ -134,7 +134,7 @@ static void cancel(const struct step *step)
     }
 }
 
-static void release(const struct step *step)
+static void handle_release(const struct step *step)
 {
     struct machine *machine = step->machine;
 
@@ -142,7 +142,7 @@ static void release(const struct step *step)
         machine_move(machine, STATE_ENDED);
     } else if (is_acquiring(machine->state) ||
                (state_is_holding(machine->state) && !machine->announced)) {
-        cancel(step);
+        handle_cancel(step);
     } else if (machine->state == STATE_LOST || state_is_holding(machine->state)) {
         machine->release_wanted = true;
         if (machine->under_way == REQUEST_NONE) {
@@ -152,7 +152,7 @@ static void release(const struct step *step)
 }
 
 /* An export waits for a pending renewal, because its outcome belongs in the exported lock. */
-static void request_export(const struct step *step)
+static void handle_export(const struct step *step)
 {
     struct machine *machine = step->machine;
 
@@ -164,14 +164,14 @@ static void request_export(const struct step *step)
     }
 }
 
-static void tick(const struct step *step)
+static void handle_tick(const struct step *step)
 {
     switch (step->machine->state) {
     case STATE_WAIT_LISTED:
         if (!instant_before(step->event->now, step->machine->resume_at)) {
             ddblock_status outage = step->event->outage;
 
-            step->machine->never_first = true;
+            step->machine->timed_out_in_wait_list = true;
             acquire_give_up(step, outage != DDBLOCK_OK ? outage : DDBLOCK_NOT_ACQUIRED);
         }
         break;
@@ -180,7 +180,7 @@ static void tick(const struct step *step)
         break;
     case STATE_DELAYED:
         if (!instant_before(step->event->now, step->machine->resume_at)) {
-            acquire_proceed(step);
+            acquire_after_delay(step);
         }
         break;
     case STATE_HELD:
@@ -197,7 +197,7 @@ static void tick(const struct step *step)
     }
 }
 
-static void reply(const struct step *step)
+static void handle_reply(const struct step *step)
 {
     struct machine *machine = step->machine;
 
@@ -274,7 +274,7 @@ static void learn_from_engine(struct machine *machine, const struct event *event
     }
     if (event->writer != NULL) {
         machine->config.poll = event->writer->poll;
-        machine->told_at = event->writer->told_at;
+        machine->announced_at = event->writer->announced_at;
     }
 }
 
@@ -307,29 +307,29 @@ struct effects machine_step(struct machine *machine, const struct event *event)
         hold_change_data(&step);
         break;
     case EVENT_CANCEL:
-        cancel(&step);
+        handle_cancel(&step);
         break;
     case EVENT_SUCCEED:
         machine->succeeded = true;
         break;
     case EVENT_RELEASE:
-        release(&step);
+        handle_release(&step);
         break;
     case EVENT_EXPORT:
-        request_export(&step);
+        handle_export(&step);
         break;
     case EVENT_POLL:
         wait_poll_now(&step);
         break;
     case EVENT_TICK:
-        tick(&step);
+        handle_tick(&step);
         break;
     case EVENT_REPLY:
-        reply(&step);
+        handle_reply(&step);
         break;
     }
     effects.wake_at = wake_at(machine);
-    effects.wants_wake = machine->state == STATE_WAITING || wait_is_delayed(machine);
+    effects.wants_wake = machine->state == STATE_WAITING || wait_may_end_delay(machine);
     effects.release_delayed = machine->state == STATE_RELEASE_WAIT;
     effects.ended = machine->state == STATE_ENDED;
     return effects;

@@ -26,7 +26,7 @@ struct machine_config {
     bool poll_grows; /* fail-open: poll less often the longer one holder keeps the lock */
     /* Fail-open: the first poll comes after the poll period divided by this number. 0 means the
      * same as 1. */
-    uint8_t first_poll;
+    uint8_t first_poll_divisor;
     int64_t lease_ms;               /* fail-open */
     struct duration heartbeat;      /* fail-open; 0: none */
     struct duration poll;           /* fail-open */
@@ -51,7 +51,7 @@ enum { TRIES_DEFAULT = 4 };
 
 /* The parameters of one acquisition. It waits for the timeout if by_time is set, otherwise for
  * retry_count attempts after the first. If the holder then looks dead, and its lease will end
- * within the duration take_over, the acquisition keeps waiting in order to take the lock over. */
+ * within take_over_wait, the acquisition keeps waiting in order to take the lock over. */
 struct machine_params {
     bool by_time;
     bool fair;        /* wait in the lock's queue; needs a fail-open lock with one slot */
@@ -59,8 +59,9 @@ struct machine_params {
     uint8_t slots;    /* how many may hold the lock at once; 0 means the same as 1 */
     struct duration timeout;
     int64_t retry_count;
-    struct duration take_over;
-    bool patient; /* take_over grows by our own lease once the holder is silent for two leases */
+    struct duration take_over_wait;
+    /* take_over_wait grows by our own lease once the holder is silent for two leases. */
+    bool take_over_wait_grows;
     struct once_run run; /* the once-per-period run that needs the lock; zeroed: none */
     bool keep;           /* the lock must not be forgotten, whatever forget_ms says */
     bool unmarked;       /* a successful run does not mark its period as done */
@@ -151,9 +152,9 @@ struct machine {
     enum machine_state state;
     enum request_kind under_way; /* the request that has no reply yet; at most one */
 
-    struct record seen; /* the item as it was last received */
-    bool seen_is_pause; /* while acquiring: the item in seen is a pause, even an expired one */
-    struct guid_set mine;
+    struct record seen;   /* the item as it was last received */
+    bool seen_is_pause;   /* while acquiring: the item in seen is a pause, even an expired one */
+    struct guid_set mine; /* the guids of our writes that the item may have, now or later */
     /* Fail-closed: until this time, the store may still apply a write that got no reply. */
     struct instant ghosts_until;
     uint32_t failures;           /* consecutive requests without an answer, for the backoff */
@@ -168,22 +169,23 @@ struct machine {
     struct instant timeout_at;
     struct instant attempt_end; /* when the current attempt ends; INSTANT_NEVER if not known yet */
     int64_t attempts_left;
-    uint32_t late;  /* how many writes were confirmed only after their lease had ended */
-    bool contacted; /* the store has answered once */
+    uint32_t late_writes; /* how many were confirmed only after their lease had ended */
+    bool store_has_answered;
     /* With keep_trying: the tries are used up or credentials are awaited, and the program can ask
      * for the cause. */
-    bool persisting;
+    bool still_trying;
     /* The store has answered without showing a busy lock, and has failed every try since. */
     bool cut_off;
     bool awaits_credentials; /* a copy from the last request's outcome */
     bool cancelled;
-    bool never_first; /* it timed out in the wait list, without sending a request */
+    bool timed_out_in_wait_list; /* and so never sent a request */
 
     /* With a limit above 1. */
-    uint8_t slot;        /* the slot that is requested or held: 1 … params.slots */
-    uint8_t seen_slot;   /* the slot whose item is in the field seen */
-    uint8_t untried;     /* slots left to try without a delay, including this one */
-    uint8_t dead_slot;   /* a slot that we may soon take over, as its holder looks dead; 0: none */
+    uint8_t slot;          /* the slot that is requested or held: 1 … params.slots */
+    uint8_t seen_slot;     /* the slot whose item is in the field seen */
+    uint8_t untried_slots; /* slots left to try without a delay, including this one */
+    /* A slot that we may soon take over, as its holder looks dead; 0: none. */
+    uint8_t dead_slot;
     bool long_dead;      /* that holder has been silent for two leases */
     uint8_t silent_slot; /* a slot whose holder looks dead, however long its lease is; 0: none */
 
@@ -205,15 +207,15 @@ struct machine {
     uint64_t token;
     struct instant deadline; /* when the lock stops being held; never if it is fail-closed */
     struct instant regain_until;
-    struct instant told_at; /* when the program got the lock */
+    struct instant announced_at; /* when the program got the lock */
     struct instant heartbeat_at;
     enum withheld withheld;
     ddblock_origin origin;
     uint32_t withheld_count; /* how often a heartbeat was withheld */
     enum loss loss;
     struct instant announce_at; /* when the program gets the lock, if config.settle delays that */
-    bool announced;
-    bool adopted; /* the lock was transferred from another process */
+    bool announced;             /* the program has got the lock */
+    bool adopted;               /* the lock was transferred from another process */
     bool export_wanted;
     bool at_risk;
     bool lapsed;   /* the deadline has passed, and a renewal may bring the lock back */
@@ -254,7 +256,7 @@ enum event_kind {
 struct writer_terms {
     struct duration poll; /* replaces config.poll */
     /* When the program got all slots. max_hold and the watchdog count from that time. */
-    struct instant told_at;
+    struct instant announced_at;
 };
 
 struct event {
@@ -329,7 +331,7 @@ struct instant machine_deadline(const struct machine *machine);
 /* True once the client's next acquisition of the same lock may leave the wait list and begin. That
  * is the case when this machine has released or lost the lock, or has given up. With several slots,
  * it is also the case while the program holds this machine's slot. */
-bool machine_is_out_of_the_way(const struct machine *machine);
+bool machine_lets_next_start(const struct machine *machine);
 
 /* Decides what an acquisition does when it times out in a wait list: true if it should try each
  * slot once instead of giving up. Trying is pointless if the head of that list (the argument

@@ -15,7 +15,7 @@ struct step {
     struct machine *machine;
     const struct event *event;
     struct effects *effects;
-    enum request_kind answered; /* for a REPLY: the kind of request that it answers */
+    enum request_kind replied_to; /* for a REPLY: the kind of request that it answers */
 };
 
 /* states.c */
@@ -59,15 +59,15 @@ struct duration pace_trusted_wait(const struct record *record, int64_t wall_ms);
 void acquire_start(const struct step *step);
 void acquire_join_wait_list(const struct step *step);
 void acquire_reply(const struct step *step);
-void acquire_proceed(const struct step *step);
+void acquire_after_delay(const struct step *step);
 void acquire_give_up(const struct step *step, ddblock_status status);
 void acquire_written(const struct step *step, const struct guid_sent *written, uint64_t token);
 
 /* wait.c */
-void wait_item(const struct step *step, const struct record *record);
+void wait_handle_item(const struct step *step, const struct record *record);
 void wait_continue(const struct step *step);
 void wait_poll_now(const struct step *step);
-bool wait_is_delayed(const struct machine *machine);
+bool wait_may_end_delay(const struct machine *machine);
 void wait_delay(const struct step *step, struct duration duration);
 
 /* queue.c */
@@ -83,7 +83,7 @@ struct duration queue_poll_period(const struct step *step, struct duration usual
 struct instant queue_take_over_at(const struct machine *machine);
 /* Applies the queue's rules to a lock that was found free. Returns true if that has finished the
  * step, and false if the caller must continue as for an acquisition that is not fair. */
-bool queue_handles_free(const struct step *step);
+bool queue_handle_free(const struct step *step);
 /* Returns the queue numbers that an acquiring write removes from the item. */
 struct queue_numbers queue_leavers(const struct machine *machine);
 
@@ -100,7 +100,7 @@ void hold_reply(const struct step *step);
 void hold_lease_ended(const struct step *step);
 void hold_lose(const struct step *step, enum loss loss);
 struct instant hold_renewal_end(const struct machine *machine);
-enum loss hold_loss(const struct machine *machine, const struct record *record);
+enum loss hold_classify_loss(const struct machine *machine, const struct record *record);
 struct instant hold_risk_at(const struct machine *machine);
 
 /* release.c */

@@ -11,7 +11,7 @@ enum { GIVE_WAY_MS = 1500, POLL_MS_IN_QUEUE_MAX = 750 };
 
 /* A waiter gives way to at most this many waiters ahead of it. This bounds the time for which dead
  * waiters can keep a lock idle. */
-enum { STEPS_MAX = 6 };
+enum { GIVES_WAY_TO_MAX = 6 };
 
 /* If the lock is acquired this many times while the same waiter stays first in the queue, that
  * waiter may be dead, and the others stop giving way. Normally they recognise a dead waiter when it
@@ -21,7 +21,7 @@ enum { PASSED_MAX = 3 };
 
 /* When a waiter estimates its wait, it assumes that each holder needs at least this long, because
  * passing the lock on takes four requests. */
-enum { TURN_MS_MIN = 16 };
+enum { HOLD_MS_MIN = 16 };
 
 enum { POLL_MS_OUTSIDE_MAX = 10000 };
 
@@ -48,22 +48,23 @@ static int64_t pick_number(const struct step *step)
     return number < QUEUE_NUMBER_MAX ? number : QUEUE_NUMBER_MAX;
 }
 
-static struct duration give_way_time(uint32_t steps)
+static struct duration give_way_time(uint32_t gives_way_to)
 {
-    return duration_from_ms((int64_t)GIVE_WAY_MS * steps);
+    return duration_from_ms((int64_t)GIVE_WAY_MS * gives_way_to);
 }
 
 /* Converts a number of attempts to a timeout, for a fair acquisition. An attempt lasts one lease,
  * which is just long enough to take over from a dead holder. But a fair acquisition must first give
- * way to the waiters ahead of it, which may be dead too. So params->take_over is raised, to let the
- * wait continue past the timeout for the time of giving way. */
+ * way to the waiters ahead of it, which may be dead too. So params->take_over_wait is raised, to
+ * let the wait continue past the timeout for the time of giving way. */
 void queue_replace_attempts(struct machine *machine, struct duration timeout)
 {
     struct machine_params *params = &machine->params;
 
     params->by_time = true;
     params->timeout = timeout;
-    params->take_over = duration_max(params->take_over, give_way_time(STEPS_MAX + 1));
+    params->take_over_wait =
+        duration_max(params->take_over_wait, give_way_time(GIVES_WAY_TO_MAX + 1));
 }
 
 /* Moves queue.since into the past if the acquisition would time out before it has finished giving
@@ -73,7 +74,7 @@ void queue_replace_attempts(struct machine *machine, struct duration timeout)
 static void backdate_if_short(const struct step *step)
 {
     struct machine *machine = step->machine;
-    struct duration needed = give_way_time(machine->queue.steps + 1U);
+    struct duration needed = give_way_time(machine->queue.gives_way_to + 1U);
     struct pause_status pause = record_pause(&machine->seen, step->event->wall_ms);
     int64_t age_ms =
         step->event->wall_ms -
@@ -85,14 +86,14 @@ static void backdate_if_short(const struct step *step)
     }
 }
 
-static uint8_t count_steps(const struct machine *machine)
+static uint8_t count_waiters_to_let_pass(const struct machine *machine)
 {
     size_t ahead = queue_ahead(machine);
 
     if (machine->seen.token >= machine->queue.head_token + PASSED_MAX) {
         return 0;
     }
-    return ahead < STEPS_MAX ? (uint8_t)ahead : STEPS_MAX;
+    return ahead < GIVES_WAY_TO_MAX ? (uint8_t)ahead : GIVES_WAY_TO_MAX;
 }
 
 /* True if this acquisition is a pause that must join the queue. A pause joins only if there are
@@ -108,42 +109,43 @@ void queue_observe(const struct step *step)
     struct machine *machine = step->machine;
     struct queue_place *queue = &machine->queue;
     const struct record *seen = &machine->seen;
-    bool first = queue->number == 0;
+    bool is_first_reply = queue->number == 0;
     bool free = !record_is_held(seen) || seen->abandoned;
     int64_t head = seen->waiters.count > 0 ? seen->waiters.numbers[0] : 0;
-    uint8_t steps;
+    uint8_t gives_way_to;
 
     machine->params.fair = machine->params.fair || pause_must_queue(machine);
     if (!machine->params.fair) {
         return;
     }
-    if (first) {
+    if (is_first_reply) {
         queue->number = machine->config.is_pause ? NUMBER_OF_PAUSE : pick_number(step);
     }
     /* A queue often forms behind an unusually slow holder, so that one does not set the pace. */
-    if (first || (!queue->has_moved && seen->token != queue->pace_token)) {
-        queue->has_moved = !first;
+    if (is_first_reply || (!queue->has_moved && seen->token != queue->pace_token)) {
+        queue->has_moved = !is_first_reply;
         queue->pace_since = step->event->now;
         queue->pace_token = seen->token;
     }
     /* If the token keeps rising while the same waiter is first, that waiter is presumed dead
      * (PASSED_MAX). A pause raises the token too, but is allowed to go first, so it restarts the
      * count. */
-    if (first || head != queue->head || machine->seen_is_pause) {
+    if (is_first_reply || head != queue->head || machine->seen_is_pause) {
         queue->head = head;
         queue->head_token = seen->token;
     }
-    steps = count_steps(machine);
-    if (first || seen->token != queue->token || steps != queue->steps || free != queue->free) {
+    gives_way_to = count_waiters_to_let_pass(machine);
+    if (is_first_reply || seen->token != queue->token || gives_way_to != queue->gives_way_to ||
+        free != queue->free) {
         queue->since = step->event->now;
         queue->token = seen->token;
-        queue->steps = steps;
+        queue->gives_way_to = gives_way_to;
         queue->free = free;
     }
-    if (first) {
+    if (is_first_reply) {
         backdate_if_short(step);
     }
-    queue->is_new = first;
+    queue->is_new = is_first_reply;
     queue->retry = REQUEST_NONE;
 }
 
@@ -151,11 +153,12 @@ struct instant queue_take_over_at(const struct machine *machine)
 {
     const struct queue_place *queue = &machine->queue;
     bool by_lease = !queue->free && instant_before(queue->since, machine->take_over_at);
-    struct instant turn =
-        instant_add(by_lease ? machine->take_over_at : queue->since, give_way_time(queue->steps));
+    struct instant give_way_until = instant_add(by_lease ? machine->take_over_at : queue->since,
+                                                give_way_time(queue->gives_way_to));
 
-    return queue->steps > 0 && instant_before(machine->take_over_at, turn) ? turn
-                                                                           : machine->take_over_at;
+    return queue->gives_way_to > 0 && instant_before(machine->take_over_at, give_way_until)
+               ? give_way_until
+               : machine->take_over_at;
 }
 
 /* A waiter whose number is missing from the item joins again. This one rule recovers from a lost
@@ -168,7 +171,8 @@ bool queue_must_join(const struct step *step)
     return machine->params.fair && machine->seen.kind == RECORD_FAIL_OPEN &&
            !queue_numbers_has(waiters, machine->queue.number) &&
            queue_ahead(machine) < QUEUE_LENGTH && waiters->count < QUEUE_CAPACITY &&
-           step->answered != REQUEST_JOIN && instant_before(step->event->now, machine->timeout_at);
+           step->replied_to != REQUEST_JOIN &&
+           instant_before(step->event->now, machine->timeout_at);
 }
 
 /* Returns the time until the next poll. A waiter that has not joined the queue yet sleeps for half
@@ -182,39 +186,40 @@ struct duration queue_poll_period(const struct step *step, struct duration usual
     const struct queue_place *queue = &machine->queue;
     uint32_t ahead = (uint32_t)queue_ahead(machine);
     struct duration waited = instant_until(queue->pace_since, step->event->now);
-    uint64_t turns = queue->token > queue->pace_token ? queue->token - queue->pace_token : 0;
-    struct duration turn = {waited.ns / (int64_t)(turns + 1)};
+    uint64_t holders = queue->token > queue->pace_token ? queue->token - queue->pace_token : 0;
+    struct duration per_holder = {waited.ns / (int64_t)(holders + 1)};
     struct duration most = duration_from_ms(POLL_MS_IN_QUEUE_MAX);
 
     if (!queue_numbers_has(&machine->seen.waiters, queue->number)) {
         most = duration_from_ms(POLL_MS_OUTSIDE_MAX);
         return duration_min(duration_max(duration_scale(waited, 1, 2), machine->config.poll), most);
     }
-    turn = duration_max(turn, instant_until(queue->since, step->event->now));
-    turn = duration_max(turn, duration_from_ms(TURN_MS_MIN));
-    return duration_min(duration_scale(turn, 2 * ahead + 1, 4),
+    per_holder = duration_max(per_holder, instant_until(queue->since, step->event->now));
+    per_holder = duration_max(per_holder, duration_from_ms(HOLD_MS_MIN));
+    return duration_min(duration_scale(per_holder, 2 * ahead + 1, 4),
                         ahead == 0 ? duration_min(usual, most) : most);
 }
 
-bool queue_handles_free(const struct step *step)
+bool queue_handle_free(const struct step *step)
 {
     const struct machine *machine = step->machine;
     struct instant now = step->event->now;
-    struct instant turn = instant_add(machine->queue.since, give_way_time(machine->queue.steps));
-    bool my_turn = !instant_before(now, turn);
+    struct instant give_way_until =
+        instant_add(machine->queue.since, give_way_time(machine->queue.gives_way_to));
+    bool has_given_way = !instant_before(now, give_way_until);
 
     if (queue_must_join(step)) {
         wait_delay(step, (struct duration){0});
         send_join(step);
-    } else if (my_turn && machine->queue.is_new && machine->seen.waiters.count > 0) {
+    } else if (has_given_way && machine->queue.is_new && machine->seen.waiters.count > 0) {
         send_acquire(step); /* our first ACQUIRE was refused only because of the queue */
-    } else if (my_turn) {
+    } else if (has_given_way) {
         return false;
     } else if (instant_before(now, machine->timeout_at)) {
         struct duration period = queue_poll_period(step, DURATION_FOREVER);
 
         wait_delay(step, duration_min(pace_jitter(period, 75, 125, step->event->random),
-                                      instant_until(now, turn)));
+                                      instant_until(now, give_way_until)));
     } else {
         acquire_give_up(step, DDBLOCK_NOT_ACQUIRED);
     }

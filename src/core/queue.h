@@ -25,8 +25,8 @@ struct queue_place {
      * the next three fields changes. */
     struct instant since;
     uint64_t token;
-    uint8_t steps; /* how long the waiter gives way, in units of GIVE_WAY_MS */
-    bool free;     /* the lock is released or abandoned */
+    uint8_t gives_way_to; /* how many waiters it lets go first, for GIVE_WAY_MS each */
+    bool free;            /* the lock is released or abandoned */
 
     int64_t head; /* the lowest number in the item */
     /* The lock's token when head was first seen, or when a pause was last seen. */

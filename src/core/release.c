@@ -7,15 +7,15 @@
 
 /* A release that has not succeeded after RELEASE_MS_MAX is reported as in doubt. For a fail-open
  * lock it is tried for at most one lease, since the lock is free after that anyway. If the lease
- * has already ended, the release only helps the next waiter, and gets COURTESY_MS_MAX. */
-enum { RELEASE_MS_MAX = 30000, COURTESY_MS_MAX = 1000 };
+ * has already ended, the release only helps the next waiter, and gets AFTER_LOSS_MS_MAX. */
+enum { RELEASE_MS_MAX = 30000, AFTER_LOSS_MS_MAX = 1000 };
 
 /* A sweep deletes a fail-closed lock that a ghost may have written. Sweeps come at growing
  * intervals, and once more when no ghost is expected any longer. A sweep applies only if the item
  * has one of our guids, so it never deletes the lock of another holder. */
 enum { SWEEP_MS_FIRST = 1000, SWEEP_MS_MAX = 64000, SWEEPS_MAX = 20 };
 
-static bool is_closed(const struct machine *machine)
+static bool fails_closed(const struct machine *machine)
 {
     return machine->config.kind == DDBLOCK_FAIL_CLOSED;
 }
@@ -47,11 +47,11 @@ static void finish(const struct step *step, ddblock_status status)
 
     step->effects->notice = machine->giving_back ? NOTICE_NOT_ACQUIRED : NOTICE_RELEASED;
     step->effects->status = machine->giving_back ? machine->result : status;
-    if (is_closed(machine) && !answered) {
+    if (fails_closed(machine) && !answered) {
         machine->may_stay_held = true;
         machine->ghosts_until = instant_add(step->event->now, pace_ghost_life(&machine->config));
     }
-    if (is_closed(machine) && instant_before(step->event->now, machine->ghosts_until)) {
+    if (fails_closed(machine) && instant_before(step->event->now, machine->ghosts_until)) {
         wait_to_sweep(step);
     } else {
         machine_move(machine, STATE_ENDED);
@@ -72,14 +72,14 @@ void release_start(const struct step *step)
     } else if (machine->loss == LOSS_LEASE_ENDED) {
         /* The item may still be ours. Without a release, the next waiter would wait for a whole
          * lease. */
-        machine->release_until = instant_add(now, duration_from_ms(COURTESY_MS_MAX));
+        machine->release_until = instant_add(now, duration_from_ms(AFTER_LOSS_MS_MAX));
         send_release(step, STATE_RELEASING);
     } else {
         finish(step, DDBLOCK_LOST);
     }
 }
 
-static void release_again(const struct step *step, ddblock_status status)
+static void retry_release(const struct step *step, ddblock_status status)
 {
     struct machine *machine = step->machine;
 
@@ -94,16 +94,16 @@ static void release_again(const struct step *step, ddblock_status status)
 }
 
 /* Handles a release that was refused. docs/protocol.md, "In doubt", rule 4. */
-static void refused(const struct step *step, const struct record *record)
+static void handle_refusal(const struct step *step, const struct record *record)
 {
     struct machine *machine = step->machine;
     bool in_time = instant_before(step->event->now, machine->deadline);
 
     machine->seen = *record;
     if (!machine->release_in_doubt) {
-        machine->loss = hold_loss(machine, record);
+        machine->loss = hold_classify_loss(machine, record);
         finish(step, DDBLOCK_LOST);
-    } else if (is_closed(machine)) {
+    } else if (fails_closed(machine)) {
         finish(step, record->kind == RECORD_ABSENT ? DDBLOCK_OK : DDBLOCK_IN_DOUBT);
     } else {
         /* Nobody can take the lock over before our deadline. So a refusal before the deadline means
@@ -114,12 +114,12 @@ static void refused(const struct step *step, const struct record *record)
 
 /* Handles the reply to a release that only cleans up: the lock was lost, or the acquisition was
  * given up. The reply does not change the status that the program gets. */
-static void courtesy_reply(const struct step *step)
+static void handle_cleanup_reply(const struct step *step)
 {
     struct machine *machine = step->machine;
     const struct outcome *outcome = step->event->outcome;
     bool answered = outcome->kind == OUTCOME_APPLIED || outcome->kind == OUTCOME_REFUSED;
-    bool again = outcome->kind == OUTCOME_IN_DOUBT || status_is_retryable(outcome->status);
+    bool may_retry = outcome->kind == OUTCOME_IN_DOUBT || status_is_retryable(outcome->status);
 
     if (outcome->kind == OUTCOME_APPLIED) {
         machine->origin_in_doubt = false;
@@ -130,14 +130,14 @@ static void courtesy_reply(const struct step *step)
          * report a take-over. */
         machine->origin = DDBLOCK_ORIGIN_NONE;
     }
-    if (machine->giving_back && !answered && again) {
-        release_again(step, outcome->status);
+    if (machine->giving_back && !answered && may_retry) {
+        retry_release(step, outcome->status);
     } else {
         finish(step, answered || !machine->giving_back ? DDBLOCK_LOST : outcome->status);
     }
 }
 
-static void release_unanswered(const struct step *step)
+static void handle_failure(const struct step *step)
 {
     struct machine *machine = step->machine;
     const struct outcome *outcome = step->event->outcome;
@@ -146,7 +146,7 @@ static void release_unanswered(const struct step *step)
         machine->release_in_doubt = true;
     }
     if (outcome->kind == OUTCOME_IN_DOUBT || status_is_retryable(outcome->status)) {
-        release_again(step, outcome->status);
+        retry_release(step, outcome->status);
     } else {
         finish(step, machine->release_in_doubt ? DDBLOCK_IN_DOUBT : outcome->status);
     }
@@ -159,18 +159,18 @@ void release_reply(const struct step *step)
     struct machine *machine = step->machine;
     const struct outcome *outcome = step->event->outcome;
 
-    if (step->answered == REQUEST_LEAVE) {
+    if (step->replied_to == REQUEST_LEAVE) {
         finish(step, DDBLOCK_OK);
         return;
     }
     if (machine->giving_back || machine->loss != LOSS_NONE) {
-        courtesy_reply(step);
+        handle_cleanup_reply(step);
         return;
     }
     if (machine->state == STATE_CONFIRMING && outcome->kind != OUTCOME_FOUND) {
         /* The read that followed a refused release has failed. The release is still known to be
          * refused, so carry on without the item. */
-        refused(step, &(struct record){.kind = RECORD_UNKNOWN});
+        handle_refusal(step, &(struct record){.kind = RECORD_UNKNOWN});
         return;
     }
     switch (outcome->kind) {
@@ -182,12 +182,12 @@ void release_reply(const struct step *step)
         if (outcome->kind == OUTCOME_REFUSED && outcome->record.kind == RECORD_UNKNOWN) {
             send_read(step, REQUEST_READ_LATEST, STATE_CONFIRMING);
         } else {
-            refused(step, &outcome->record);
+            handle_refusal(step, &outcome->record);
         }
         break;
     case OUTCOME_IN_DOUBT:
     case OUTCOME_FAILED:
-        release_unanswered(step);
+        handle_failure(step);
         break;
     }
 }
@@ -210,9 +210,9 @@ void sweep_reply(const struct step *step)
     struct machine *machine = step->machine;
     const struct outcome *outcome = step->event->outcome;
     bool answered = outcome->kind == OUTCOME_APPLIED || outcome->kind == OUTCOME_REFUSED;
-    bool over = !instant_before(step->event->now, machine->ghosts_until);
+    bool ghosts_are_over = !instant_before(step->event->now, machine->ghosts_until);
 
-    if (over && (answered || machine->sweeps >= SWEEPS_MAX)) {
+    if (ghosts_are_over && (answered || machine->sweeps >= SWEEPS_MAX)) {
         machine_move(machine, STATE_ENDED);
     } else {
         wait_to_sweep(step);

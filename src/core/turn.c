@@ -14,36 +14,38 @@ void turn_end(struct turn *turn, const struct machine *machine, struct instant n
 {
     bool waited = machine->observation.token != 0; /* we had to wait for another holder */
     bool of_slot = machine->params.slots > 1;
-    bool alone = !of_slot && !turn->of_slot; /* tokens of different slots cannot be compared */
-    bool others = waited || (alone && turn->token != 0 && machine->token > turn->token + 1);
-    bool left_alone = turn->free_until.ns != 0;
-    struct duration most;
+    bool tokens_comparable =
+        !of_slot && !turn->of_slot; /* tokens of different slots cannot be compared */
+    bool others_held =
+        waited || (tokens_comparable && turn->token != 0 && machine->token > turn->token + 1);
+    bool let_others_first = turn->free_until.ns != 0;
+    struct duration longest_turn;
 
-    if (others || left_alone) {
-        turn->had = (struct duration){0};
-        turn->wanted = others;
-        turn->in_vain = others                        ? 0
+    if (others_held || let_others_first) {
+        turn->held_for = (struct duration){0};
+        turn->wanted = others_held;
+        turn->in_vain = others_held                   ? 0
                         : turn->in_vain < IN_VAIN_MAX ? (uint8_t)(turn->in_vain + 1)
                                                       : IN_VAIN_MAX;
     }
     turn->token = machine->token;
     turn->of_slot = of_slot;
-    turn->had.ns += instant_until(machine->told_at, now).ns;
-    most =
+    turn->held_for.ns += instant_until(machine->announced_at, now).ns;
+    longest_turn =
         duration_scale(machine->config.poll,
                        turn->wanted ? WANTED_POLLS : (uint32_t)UNKNOWN_POLLS << turn->in_vain, 1);
     turn->free_until = (struct instant){0};
-    if (turn->had.ns >= most.ns) {
+    if (turn->held_for.ns >= longest_turn.ns) {
         turn->free_until =
-            instant_add(now, duration_scale(pace_poll(machine->config.poll, turn->had), 5, 4));
+            instant_add(now, duration_scale(pace_poll(machine->config.poll, turn->held_for), 5, 4));
     }
 }
 
 /* The bound on free_until holds because turn_end's delay is at most a quarter of the time for which
  * we held the lock. */
-bool turn_is_sound(const struct turn *turn, struct instant now)
+bool turn_is_valid(const struct turn *turn, struct instant now)
 {
-    return turn->token <= TOKEN_MAX && turn->had.ns >= 0 && turn->had.ns <= now.ns &&
-           turn->free_until.ns >= 0 && turn->free_until.ns <= now.ns + turn->had.ns / 4 &&
+    return turn->token <= TOKEN_MAX && turn->held_for.ns >= 0 && turn->held_for.ns <= now.ns &&
+           turn->free_until.ns >= 0 && turn->free_until.ns <= now.ns + turn->held_for.ns / 4 &&
            turn->in_vain <= IN_VAIN_MAX;
 }

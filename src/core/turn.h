@@ -11,7 +11,7 @@
 /* What an engine remembers of its own recent use of a lock. Starts zeroed. */
 struct turn {
     uint64_t token;            /* of the last acquisition; 0: there was none */
-    struct duration had;       /* how long we have held the lock since others had a chance */
+    struct duration held_for;  /* how long we have held the lock since others had a chance */
     struct instant free_until; /* we do not acquire the lock before then; 0: no delay */
     bool of_slot;              /* the token belongs to one slot of a lock with a limit */
     bool wanted;               /* other processes are known to want the lock */
@@ -24,6 +24,6 @@ void turn_end(struct turn *turn, const struct machine *machine, struct instant n
 
 /* Validates a turn that was imported from another process: true if turn_end could have produced
  * it. */
-bool turn_is_sound(const struct turn *turn, struct instant now);
+bool turn_is_valid(const struct turn *turn, struct instant now);
 
 #endif

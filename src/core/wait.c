@@ -19,11 +19,11 @@ void wait_delay(const struct step *step, struct duration duration)
 /* Moves on from a slot that somebody else holds. An acquisition never gets two slots: a write
  * without a reply is followed by another write to the same slot, and only a refusal leads here. A
  * ghost that arrives later can block the old slot for one lease, which only delays waiters. */
-static void next_slot(const struct step *step)
+static void try_next_slot(const struct step *step)
 {
     struct machine *machine = step->machine;
 
-    machine->untried = (uint8_t)(machine->untried - (machine->untried > 0));
+    machine->untried_slots = (uint8_t)(machine->untried_slots - (machine->untried_slots > 0));
     machine->slot = (uint8_t)(machine->slot % machine->params.slots + 1);
     machine->mine.count = 0;
     machine->observing = false;
@@ -34,21 +34,22 @@ static void next_slot(const struct step *step)
     }
 }
 
-/* Returns when a wait for a dead holder ends at the latest, if it begins now. A patient acquisition
- * waits longer only after a second lease of silence. By then, a waiter that tries often and keeps
- * its sightings would have taken over without blocking. */
+/* Returns when a wait for a dead holder ends at the latest, if it begins now. With
+ * take_over_wait_grows, it waits longer only after a second lease of silence. By then, a waiter
+ * that tries often and keeps its sightings would have taken over without blocking. */
 static struct instant extra_wait_end(const struct step *step, bool long_dead)
 {
     const struct machine *machine = step->machine;
-    int64_t more_ms = long_dead && machine->params.patient ? machine->config.lease_ms : 0;
+    int64_t more_ms =
+        long_dead && machine->params.take_over_wait_grows ? machine->config.lease_ms : 0;
 
-    return instant_add(instant_add(step->event->now, machine->params.take_over),
+    return instant_add(instant_add(step->event->now, machine->params.take_over_wait),
                        duration_from_ms(more_ms));
 }
 
 /* Remembers the slot if its holder looks dead, and whether we could take it over within the extra
  * wait. */
-static void note_dead(const struct step *step)
+static void note_dead_holder(const struct step *step)
 {
     struct machine *machine = step->machine;
     enum liveness liveness = record_liveness(&machine->seen, step->event->wall_ms);
@@ -70,12 +71,12 @@ static void note_dead(const struct step *step)
 
 /* Handles the end of the timeout or of the last attempt. The acquisition fails, unless a holder
  * looks dead and its lease will end soon enough to take the lock over. */
-static void wait_no_longer(const struct step *step)
+static void give_up_or_await_take_over(const struct step *step)
 {
     struct machine *machine = step->machine;
 
     if (!machine->awaiting_take_over) {
-        note_dead(step);
+        note_dead_holder(step);
     }
     if (machine->awaiting_take_over || machine->dead_slot == 0) {
         acquire_give_up(step, DDBLOCK_NOT_ACQUIRED);
@@ -87,12 +88,12 @@ static void wait_no_longer(const struct step *step)
     machine->attempt_end = INSTANT_NEVER;
 }
 
-static void next_attempt(const struct step *step)
+static void begin_next_attempt(const struct step *step)
 {
     struct machine *machine = step->machine;
 
     if (!machine->params.by_time && machine->attempts_left == 0) {
-        wait_no_longer(step);
+        give_up_or_await_take_over(step);
         return;
     }
     machine->attempts_left--;
@@ -100,7 +101,7 @@ static void next_attempt(const struct step *step)
     if (machine->config.kind == DDBLOCK_FAIL_CLOSED) {
         wait_delay(step, machine->config.acquire_period);
     } else if (machine->params.slots > 1) {
-        next_slot(step);
+        try_next_slot(step);
     } else {
         send_acquire(step);
     }
@@ -132,15 +133,15 @@ void wait_continue(const struct step *step)
      * read. */
     if (!instant_before(now, queue_take_over_at(machine))) {
         send_take_over(step);
-    } else if (machine->untried > 1 && !will_be_woken(step)) {
-        next_slot(step);
+    } else if (machine->untried_slots > 1 && !will_be_woken(step)) {
+        try_next_slot(step);
     } else if (!instant_before(now, machine->timeout_at)) {
-        wait_no_longer(step);
+        give_up_or_await_take_over(step);
     } else if (!instant_before(now, machine->attempt_end)) {
-        next_attempt(step);
+        begin_next_attempt(step);
     } else if (!instant_before(now, machine->poll_at)) {
         if (machine->params.slots > 1) {
-            next_slot(step);
+            try_next_slot(step);
         } else {
             send_read(step, REQUEST_READ, STATE_POLLING);
         }
@@ -156,17 +157,17 @@ void wait_poll_now(const struct step *step)
         machine->poll_at = step->event->now;
         if (machine->params.slots > 1) {
             /* Poll every slot, ending with the current one. */
-            machine->untried = (uint8_t)(machine->params.slots + 1);
+            machine->untried_slots = (uint8_t)(machine->params.slots + 1);
         }
         wait_continue(step);
-    } else if (wait_is_delayed(machine)) {
-        acquire_proceed(step);
+    } else if (wait_may_end_delay(machine)) {
+        acquire_after_delay(step);
     }
 }
 
 /* True during a delay that EVENT_POLL may cut short. An acquisition that counts attempts waits for
  * the whole delay, so that it does not use up its attempts early. */
-bool wait_is_delayed(const struct machine *machine)
+bool wait_may_end_delay(const struct machine *machine)
 {
     return machine->state == STATE_DELAYED && machine->failures == 0 && machine->params.by_time;
 }
@@ -186,8 +187,8 @@ static struct duration poll_period(const struct step *step)
 {
     const struct machine_config *config = &step->machine->config;
     uint32_t slots = step->machine->params.slots > 1 ? step->machine->params.slots : 1;
-    struct duration first =
-        duration_scale(config->poll, 1, config->first_poll > 0 ? config->first_poll : 1);
+    struct duration first = duration_scale(
+        config->poll, 1, config->first_poll_divisor > 0 ? config->first_poll_divisor : 1);
     struct duration waited = instant_until(step->machine->began, step->event->now);
     struct duration period =
         config->poll_grows ? pace_poll(config->poll, steady_time(step)) : config->poll;
@@ -242,8 +243,8 @@ static void observe_holder(const struct step *step)
     struct machine *machine = step->machine;
     struct instant now = step->event->now;
     struct duration lease = duration_from_ms(machine->seen.lease_ms);
-    bool same = record_is_observed(&machine->seen, &machine->observation);
-    bool lives = machine->dead_slot == machine->slot && !same;
+    bool same_version = record_is_observed(&machine->seen, &machine->observation);
+    bool holder_is_alive = machine->dead_slot == machine->slot && !same_version;
     struct duration period;
 
     if (!machine->observing || machine->observation.token != machine->seen.token) {
@@ -251,11 +252,11 @@ static void observe_holder(const struct step *step)
     }
     /* A new guid means a new lease, so restart the timer. The same guid never means a new lease: a
      * holder that sends a guid again still counts from when it first sent that guid. */
-    if (!same) {
+    if (!same_version) {
         machine->renewed_slots |= (uint64_t)observation_is_own(machine) << machine->slot;
         machine->observation = (struct observation){machine->seen.guid, machine->seen.token, now};
     }
-    if (!same || !machine->observing || instant_is_never(machine->take_over_at)) {
+    if (!same_version || !machine->observing || instant_is_never(machine->take_over_at)) {
         machine->take_over_at = instant_add(machine->observation.since, lease);
         /* Trust the wall clocks for a pause: nobody works under one, so a wrong clock cannot cause
          * two holders. With trust_local_time they are trusted for every holder. A wrong clock can
@@ -279,9 +280,9 @@ static void observe_holder(const struct step *step)
     machine->poll_at = instant_add(now, pace_jitter(period, 75, 125, step->event->random));
     machine_move(machine, STATE_WAITING);
     if (!machine->awaiting_take_over) {
-        note_dead(step);
+        note_dead_holder(step);
     }
-    if (machine->awaiting_take_over && lives) {
+    if (machine->awaiting_take_over && holder_is_alive) {
         acquire_give_up(step, DDBLOCK_NOT_ACQUIRED); /* the holder is alive, or has changed */
     } else if (queue_must_join(step)) {
         send_join(step);
@@ -311,7 +312,7 @@ static bool has_new_future_mark(const struct step *step, const struct record *re
 
 /* True if our TAKE OVER was refused only because the holder has released the lock, which keeps the
  * guid and the token. Only such a refusal ends the observation of a version that is still there. */
-static bool release_has_refused(const struct machine *machine, const struct record *record)
+static bool was_refused_by_release(const struct machine *machine, const struct record *record)
 {
     return !machine->observing && record_is_held(&machine->seen) && record_is_released(record) &&
            record->token == machine->seen.token &&
@@ -328,24 +329,25 @@ static void found_free(const struct step *step, bool new_future_mark)
     bool run = once_is_wanted(&machine->params.run);
 
     machine->observing = false;
-    if (machine->params.fair && queue_handles_free(step)) {
+    if (machine->params.fair && queue_handle_free(step)) {
         return;
     }
     if (new_future_mark) {
         send_acquire(step);
-    } else if (run && step->answered == REQUEST_ACQUIRE) {
+    } else if (run && step->replied_to == REQUEST_ACQUIRE) {
         /* The ACQUIRE of a free lock was refused, so the item has a mark that DynamoDB can compare
          * but we cannot read, such as a fraction. */
         fail_on_defect(step, "its begunUnixMs, doneUnixMs or doneSlot is not a whole number up to "
                              "2^53-1");
-    } else if (!instant_before(step->event->now, machine->timeout_at) && machine->untried == 0) {
+    } else if (!instant_before(step->event->now, machine->timeout_at) &&
+               machine->untried_slots == 0) {
         acquire_give_up(step, DDBLOCK_NOT_ACQUIRED);
-    } else if (!run || step->answered != REQUEST_READ_LATEST) {
+    } else if (!run || step->replied_to != REQUEST_READ_LATEST) {
         send_acquire(step);
     } else if (machine->params.by_time) {
         wait_delay(step, machine->config.poll);
     } else {
-        next_attempt(step);
+        begin_next_attempt(step);
     }
 }
 
@@ -353,7 +355,7 @@ static void found_free(const struct step *step, bool new_future_mark)
 static void found_fail_closed(const struct step *step)
 {
     if (instant_before(step->event->now, step->machine->timeout_at)) {
-        next_attempt(step);
+        begin_next_attempt(step);
     } else {
         acquire_give_up(step, DDBLOCK_NOT_ACQUIRED);
     }
@@ -374,24 +376,25 @@ static void note_pause(const struct step *step)
 }
 
 /* Decides what to do with the item that a read or a refusal returned. */
-void wait_item(const struct step *step, const struct record *record)
+void wait_handle_item(const struct step *step, const struct record *record)
 {
     struct machine *machine = step->machine;
-    bool closed = machine->config.kind == DDBLOCK_FAIL_CLOSED;
+    bool fails_closed = machine->config.kind == DDBLOCK_FAIL_CLOSED;
     bool free = record->kind == RECORD_ABSENT || record_is_released(record);
     const struct guid_sent *own = guid_set_find(&machine->mine, &record->guid);
     bool new_future_mark = has_new_future_mark(step, record);
-    bool refused_by_release = release_has_refused(machine, record);
+    bool refused_by_release = was_refused_by_release(machine, record);
 
     machine->seen = *record;
     machine->seen_slot = machine->slot;
     note_pause(step);
     queue_observe(step);
-    if (record->kind == RECORD_BAD || (record->kind == RECORD_STRANGER && !closed)) {
+    if (record->kind == RECORD_BAD || (record->kind == RECORD_STRANGER && !fails_closed)) {
         acquire_give_up(step, DDBLOCK_BAD_ITEM);
     } else if (record->kind == RECORD_STRANGER) {
         found_fail_closed(step);
-    } else if (record->kind != RECORD_ABSENT && (record->kind == RECORD_FAIL_CLOSED) != closed) {
+    } else if (record->kind != RECORD_ABSENT &&
+               (record->kind == RECORD_FAIL_CLOSED) != fails_closed) {
         acquire_give_up(step, DDBLOCK_WRONG_KIND);
     } else if (own != NULL && !free) {
         /* Guids begin with random bytes, so only we can have written this one: an earlier write of
@@ -410,7 +413,7 @@ void wait_item(const struct step *step, const struct record *record)
         found_free(step, new_future_mark);
     } else if (record->turned_away && !record->abandoned) {
         acquire_give_up(step, DDBLOCK_CROWDED);
-    } else if (closed) {
+    } else if (fails_closed) {
         found_fail_closed(step);
     } else {
         observe_holder(step);

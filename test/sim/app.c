@@ -59,7 +59,7 @@ static struct machine_params choose_wait(struct process *process)
             .by_time = true, .timeout = DURATION_FOREVER, .fair = process->fair};
     }
     if (rng_chance(rng, 300)) {
-        params.take_over = (struct duration){rng_between(rng, 1, 3 * lease_ns(process))};
+        params.take_over_wait = (struct duration){rng_between(rng, 1, 3 * lease_ns(process))};
     }
     if (process->impatient) {
         params.by_time = true;

@@ -163,9 +163,9 @@ static struct effects step(struct task *task, const struct event *event)
     return effects;
 }
 
-static bool is_out_of_the_way(const struct task *task)
+static bool lets_next_start(const struct task *task)
 {
-    return lock_task_operations.is_out_of_the_way(task);
+    return lock_task_operations.lets_next_start(task);
 }
 
 /* As lock_export does. The file of the boot is left out: the text says whose it is. */
@@ -231,7 +231,7 @@ static void ended(struct task *task, ddblock_status status)
 static const struct task_operations operations = {
     .step = step,
     .publish = publish,
-    .is_out_of_the_way = is_out_of_the_way,
+    .lets_next_start = lets_next_start,
     .ended = ended,
 };
 

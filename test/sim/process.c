@@ -66,7 +66,7 @@ static void configure(struct process *process)
     }
     config->poll = duration_from_ms(poll_ms < 20 ? 20 : poll_ms);
     config->poll_grows = rng_chance(rng, 500);
-    config->first_poll = 8;
+    config->first_poll_divisor = 8;
     config->acquire_period = duration_from_ms(rng_between(rng, 300, 2000));
     if (rng_chance(rng, 400)) {
         config->tries = (uint32_t)rng_between(rng, 1, 12);

@@ -70,7 +70,7 @@ TEST(a_waiter_looks_often_at_first)
     struct world w = world_open();
 
     w.config.heartbeat = (struct duration){0};
-    w.config.first_poll = 10;
+    w.config.first_poll_divisor = 10;
     world_acquire(&w, A, PATIENCE_ATTEMPTS(1));
     world_run(&w, 100);
     world_acquire(&w, B, PATIENCE_FOREVER);

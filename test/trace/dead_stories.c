@@ -213,7 +213,7 @@ TEST(a_lock_that_is_released_during_the_observation_is_acquired)
 TEST(a_waiter_whose_attempts_are_used_up_keeps_observing)
 {
     struct world w = orphaned(0);
-    struct machine_params params = {.take_over = duration_from_ms(1000)};
+    struct machine_params params = {.take_over_wait = duration_from_ms(1000)};
     struct record last = world_record("last", 4, 1000);
 
     last.acquired_time_unix_ms = WALL_START; /* by a clock that is behind */

@@ -94,7 +94,7 @@ struct world world_held(struct world world);
 #define PATIENCE_ATTEMPTS(n) ((struct machine_params){.retry_count = (n)})
 #define PATIENCE_MS(ms)      ((struct machine_params){.by_time = true, .timeout = duration_from_ms(ms)})
 #define PATIENCE_TO_TAKE_OVER(ms)                                                                  \
-    ((struct machine_params){.by_time = true, .take_over = duration_from_ms(ms)})
+    ((struct machine_params){.by_time = true, .take_over_wait = duration_from_ms(ms)})
 /* For a run that is needed once in 10 s. */
 #define PATIENCE_ONCE(ms)                                                                          \
     ((struct machine_params){                                                                      \

@@ -178,7 +178,7 @@ static struct machine_config to_config(const ddblock_client_options *options, ui
         .heartbeat = duration_from_ms(options_heartbeat_ms(options)),
         .poll = duration_from_ms(poll_ms),
         .poll_grows = options->poll_period_ms == DDBLOCK_AUTO,
-        .first_poll = FIRST_POLL_PART,
+        .first_poll_divisor = FIRST_POLL_PART,
         .acquire_period = duration_from_ms(options->acquire_period_ms),
         .drift_ppm = (uint32_t)options->drift_ppm,
         .max_hold = duration_from_ms(options->max_hold_ms),

@@ -201,7 +201,7 @@ struct writer_terms exclusive_terms(const struct lock_task *slot, struct instant
 {
     return (struct writer_terms){
         .poll = poll_period(slot),
-        .told_at = instant_min(now, slot->lock->exclusive->acquired_at),
+        .announced_at = instant_min(now, slot->lock->exclusive->acquired_at),
     };
 }
 

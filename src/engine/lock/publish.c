@@ -168,18 +168,18 @@ static void publish_renewal(struct lock_task *task, const struct store_reply *re
     }
 }
 
-static bool is_persisting(const struct lock_task *task)
+static bool is_still_trying(const struct lock_task *task)
 {
-    return task->machine.persisting && state_is_before_holding(task->machine.state);
+    return task->machine.still_trying && state_is_before_holding(task->machine.state);
 }
 
 /* Returns true if the flag has changed. */
-static bool publish_persisting(struct lock_task *task)
+static bool publish_still_trying(struct lock_task *task)
 {
-    bool before = task->persisting;
+    bool before = task->still_trying;
 
-    task->persisting = is_persisting(task);
-    return task->persisting != before;
+    task->still_trying = is_still_trying(task);
+    return task->still_trying != before;
 }
 
 /* Publishes everything about the step. Returns true if the program should be notified. */
@@ -199,7 +199,7 @@ static bool publish_step(struct lock_task *task, const struct effects *effects,
         publish_take_over_time(task, effects->notice);
     }
     changed |= publish_queue_place(task);
-    changed |= publish_persisting(task);
+    changed |= publish_still_trying(task);
     if (effects->notice == NOTICE_NOT_ACQUIRED && effects->status == DDBLOCK_NOT_ACQUIRED) {
         task->gave_up_on_dead = blames_dead_holder(&task->machine);
     }
@@ -250,7 +250,7 @@ static void explain_step(const struct lock_task *task, const struct effects *eff
         }
         break;
     case NOTICE_NONE:
-        if (is_persisting(task) && !task->persisting) {
+        if (is_still_trying(task) && !task->still_trying) {
             explain_not_acquired(
                 cause, machine->failures > 0 ? machine->last_failure : DDBLOCK_UNAVAILABLE, machine,
                 NULL, failure);

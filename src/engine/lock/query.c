@@ -73,7 +73,7 @@ ddblock_state ddblock_lock_state(ddblock_lock *lock, ddblock_error *error)
     if (state == DDBLOCK_STATE_AT_RISK || state == DDBLOCK_STATE_LAPSED ||
         state == DDBLOCK_STATE_LOST) {
         (void)view_cause(view, view->cause_status, error);
-    } else if (state == DDBLOCK_STATE_WAITING && lock->tasks[0].persisting) {
+    } else if (state == DDBLOCK_STATE_WAITING && lock->tasks[0].still_trying) {
         (void)view_cause(&lock->tasks[0].view, lock->tasks[0].view.cause_status, error);
     }
     drop_mutex(lock);

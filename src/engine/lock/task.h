@@ -35,7 +35,7 @@ struct lock_task {
     bool gave_up_on_dead; /* blames_dead_holder, as of when the acquisition failed */
     /* True if the acquisition would have failed by now without the option keep_trying. view.cause
      * then describes the failure. */
-    bool persisting;
+    bool still_trying;
 
     /* Guarded by the engine's mutex. */
     struct lock_view view;

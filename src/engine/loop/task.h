@@ -30,7 +30,7 @@ struct task_operations {
 
     /* True if the next task in this task's wait list may begin. Needed only if the task has a
      * scope. */
-    bool (*is_out_of_the_way)(const struct task *task);
+    bool (*lets_next_start)(const struct task *task);
 
     /* True if a task whose timeout passes while it is in a wait list may leave the list and send
      * its own requests. If this pointer is NULL, no task may do so. */

@@ -293,7 +293,7 @@ void metrics_step(ddblock_metrics *metrics, const struct metrics_before *before,
         count_loss(metrics, machine->loss);
     }
     if (lost || released) {
-        histogram_add(&metrics->hold, instant_until(machine->told_at, event->now));
+        histogram_add(&metrics->hold, instant_until(machine->announced_at, event->now));
     }
     count_notice(metrics, machine, event->now, effects);
 }

@@ -53,7 +53,7 @@ static struct image image_from(const struct sighting *sighting, const struct boo
         .token = observation->token,
         .since_ns = observation->since.ns,
         .had_token = turn->token,
-        .had_ns = turn->had.ns,
+        .had_ns = turn->held_for.ns,
         .free_until_ns = turn->free_until.ns,
     };
 
@@ -76,7 +76,7 @@ static struct sighting sighting_from(const struct image *image)
                         .since = {image->since_ns}},
         .turn = {.token = image->had_token,
                  .of_slot = image->of_slot != 0,
-                 .had = {image->had_ns},
+                 .held_for = {image->had_ns},
                  .free_until = {image->free_until_ns},
                  .wanted = image->wanted != 0,
                  .in_vain = image->in_vain},
@@ -159,7 +159,7 @@ ddblock_status sighting_text_import(struct engine *engine, const ddblock_id *id,
     }
     other = sighting_from(&image);
     if (!boot_id_read(&boot) || memcmp(boot.bytes, image.boot.bytes, sizeof(boot.bytes)) != 0 ||
-        instant_before(now, other.observation.since) || !turn_is_sound(&other.turn, now)) {
+        instant_before(now, other.observation.since) || !turn_is_valid(&other.turn, now)) {
         return status_set(error, DDBLOCK_LOST,
                           "the text is from before a reboot, from another machine, or from another "
                           "time namespace");

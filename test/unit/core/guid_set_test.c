@@ -88,7 +88,7 @@ TEST(a_confirmed_guid_stays_alone_and_without_doubt)
     struct guid_set set = set_of(4);
 
     set.entries[2].in_doubt = true;
-    guid_set_settle(&set, &set.entries[2]);
+    guid_set_keep_only(&set, &set.entries[2]);
     assert_int_equal(set.count, 1);
     assert_int_equal(set.entries[0].guid.bytes[0], 3);
     assert_int_equal(set.entries[0].sent.ns, 3);
@@ -100,7 +100,7 @@ TEST(a_condition_names_them_all)
     struct guid_set set = set_of(GUIDS_MAX);
     struct request request = {0};
 
-    guid_set_name(&set, &request);
+    guid_set_copy_to_request(&set, &request);
     assert_int_equal(request.mine_count, GUIDS_MAX);
     for (size_t i = 0; i < GUIDS_MAX; i++) {
         assert_memory_equal(&request.mine[i], &set.entries[i].guid, GUID_SIZE);
@@ -114,7 +114,7 @@ TEST(what_is_confirmed_late_leaves_the_doubts_and_space_for_one_more)
     for (size_t i = 1; i < GUIDS_MAX; i++) {
         set.entries[i].in_doubt = true;
     }
-    guid_set_confirm(&set, &set.entries[0]);
+    guid_set_confirm_expired(&set, &set.entries[0]);
     assert_int_equal(set.count, GUIDS_MAX - 1);
     assert_int_equal(set.entries[0].guid.bytes[0], 3); /* 2 was the oldest doubt */
     assert_int_equal(guid_set_newest(&set)->guid.bytes[0], 1);
@@ -122,7 +122,7 @@ TEST(what_is_confirmed_late_leaves_the_doubts_and_space_for_one_more)
 
     set = set_of(3);
     set.entries[0].in_doubt = true;
-    guid_set_confirm(&set, &set.entries[2]);
+    guid_set_confirm_expired(&set, &set.entries[2]);
     assert_int_equal(set.count, 2); /* 2 was answered */
     assert_int_equal(set.entries[0].guid.bytes[0], 1);
     assert_int_equal(set.entries[1].guid.bytes[0], 3);

@@ -7,7 +7,7 @@
 #include "engine/lock/task.h"
 
 /* A waiter behind a lock may begin when this one sends nothing any more except sweeps. */
-TEST(out_of_the_way_is_who_has_lost_sweeps_or_ended)
+TEST(the_next_starts_after_a_loss_a_sweep_or_the_end)
 {
     static const enum machine_state in_the_way[] = {
         STATE_ACQUIRING, STATE_WAITING,    STATE_HELD,        STATE_RENEWING,
@@ -18,11 +18,11 @@ TEST(out_of_the_way_is_who_has_lost_sweeps_or_ended)
 
     for (size_t i = 0; i < ARRAY_SIZE(in_the_way); i++) {
         machine.state = in_the_way[i];
-        assert_false(machine_is_out_of_the_way(&machine));
+        assert_false(machine_lets_next_start(&machine));
     }
     for (size_t i = 0; i < ARRAY_SIZE(out); i++) {
         machine.state = out[i];
-        assert_true(machine_is_out_of_the_way(&machine));
+        assert_true(machine_lets_next_start(&machine));
     }
 }
 

@@ -62,9 +62,9 @@ static void probe_publish(struct task *task, const struct effects *effects,
     }
 }
 
-static bool probe_is_out_of_the_way(const struct task *task)
+static bool probe_lets_next_start(const struct task *task)
 {
-    return machine_is_out_of_the_way(&((const struct probe *)task)->machine);
+    return machine_lets_next_start(&((const struct probe *)task)->machine);
 }
 
 static void probe_ended(struct task *task, ddblock_status status)
@@ -78,7 +78,7 @@ static void probe_ended(struct task *task, ddblock_status status)
 static const struct task_operations probe_operations = {
     .step = probe_step,
     .publish = probe_publish,
-    .is_out_of_the_way = probe_is_out_of_the_way,
+    .lets_next_start = probe_lets_next_start,
     .ended = probe_ended,
 };
 
