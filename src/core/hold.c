@@ -6,7 +6,8 @@
 /* Even an urgent retry may be delayed by this much, so that locks do not all retry at once. */
 enum { RETRY_JITTER_MS = 50 };
 
-/* This equals the time allowed for connecting, so while packets vanish, one try follows another. */
+/* Retries of a heartbeat begin at most this far apart once the lock is at risk. That equals the
+ * time allowed for connecting, so if all packets are lost, each try begins as the last one ends. */
 enum { RETRIES_APART_MS_MAX = 2000 };
 
 /* A lease runs from just before the successful request was sent. No waiter can see that write any
@@ -101,7 +102,7 @@ bool hold_begin(const struct step *step, const struct guid_sent *written, uint64
     machine->last_failure = DDBLOCK_OK;
     machine_move(machine, STATE_HELD);
     if (took_over && machine->config.settle.ns > 0) {
-        machine->announce_at = instant_add(step->event->now, machine->config.settle);
+        machine->settle_until = instant_add(step->event->now, machine->config.settle);
     } else {
         announce(step);
     }
@@ -188,7 +189,7 @@ void hold_tick(const struct step *step)
     struct instant now = step->event->now;
 
     if (!machine->announced) {
-        if (!instant_before(now, machine->announce_at)) {
+        if (!instant_before(now, machine->settle_until)) {
             announce(step);
         }
     } else if (!machine->at_risk && !machine->lapsed &&
@@ -229,7 +230,7 @@ void hold_give_back(const struct step *step, ddblock_status status)
 
     assert(!machine->announced);
     machine->giving_back = true;
-    machine->announce_at = INSTANT_NEVER;
+    machine->settle_until = INSTANT_NEVER;
     machine->result = status;
     machine->release_wanted = true;
     if (machine->under_way == REQUEST_NONE) {
@@ -303,10 +304,10 @@ static void return_to_held(const struct step *step)
 }
 
 /* Returns the longest delay before a failed heartbeat is retried, so that the end of an outage is
- * noticed in time. A try that took long has been delay enough. After quick failures, the backoff
- * spares the store until the lock is at risk; then tries begin at most a twentieth of the lease
- * apart. The outages in docs/lost-locks.md follow from this. There is no such limit if the
- * store throttles or asks for a delay. */
+ * noticed in time. The duration of the failed try counts towards the delay. After quick failures,
+ * the backoff spares the store until the lock is at risk; then tries begin at most a twentieth of
+ * the lease apart. The outages in docs/lost-locks.md follow from this. There is no such limit if
+ * the store throttles or asks for a delay. */
 static struct duration retry_delay_max(const struct step *step)
 {
     const struct machine *machine = step->machine;

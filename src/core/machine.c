@@ -230,6 +230,22 @@ static void handle_reply(const struct step *step)
     }
 }
 
+/* Returns when the program must next hear about a lock that the machine is holding, if no renewal
+ * succeeds until then. */
+static struct instant next_notice_at(const struct machine *machine)
+{
+    if (machine->lapsed) {
+        return machine->regain_until;
+    }
+    if (!machine->announced) {
+        return instant_min(machine->settle_until, machine->deadline);
+    }
+    if (!machine->at_risk) {
+        return instant_min(hold_risk_at(machine), machine->deadline);
+    }
+    return machine->deadline;
+}
+
 static struct instant wake_at(const struct machine *machine)
 {
     struct instant at = INSTANT_NEVER;
@@ -250,15 +266,7 @@ static struct instant wake_at(const struct machine *machine)
     default:
         break;
     }
-    if (state_is_holding(machine->state) && machine->lapsed) {
-        at = instant_min(at, machine->regain_until);
-    } else if (state_is_holding(machine->state)) {
-        at = instant_min(at, !machine->announced ? machine->announce_at
-                             : machine->at_risk  ? machine->deadline
-                                                 : hold_risk_at(machine));
-        at = instant_min(at, machine->deadline);
-    }
-    return at;
+    return state_is_holding(machine->state) ? instant_min(at, next_notice_at(machine)) : at;
 }
 
 static void learn_from_engine(struct machine *machine, const struct event *event)

@@ -213,9 +213,9 @@ struct machine {
     ddblock_origin origin;
     uint32_t withheld_count; /* how often a heartbeat was withheld */
     enum loss loss;
-    struct instant announce_at; /* when the program gets the lock, if config.settle delays that */
-    bool announced;             /* the program has got the lock */
-    bool adopted;               /* the lock was transferred from another process */
+    struct instant settle_until; /* when the program gets the lock, if config.settle delays that */
+    bool announced;              /* the program has got the lock */
+    bool adopted;                /* the lock was transferred from another process */
     bool export_wanted;
     bool at_risk;
     bool lapsed;   /* the deadline has passed, and a renewal may bring the lock back */

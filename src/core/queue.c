@@ -114,14 +114,17 @@ void queue_observe(const struct step *step)
     int64_t head = seen->waiters.count > 0 ? seen->waiters.numbers[0] : 0;
     uint8_t gives_way_to;
 
-    machine->params.fair = machine->params.fair || pause_must_queue(machine);
+    if (pause_must_queue(machine)) {
+        machine->params.fair = true;
+    }
     if (!machine->params.fair) {
         return;
     }
     if (is_first_reply) {
         queue->number = machine->config.is_pause ? NUMBER_OF_PAUSE : pick_number(step);
     }
-    /* A queue often forms behind an unusually slow holder, so that one does not set the pace. */
+    /* A queue often forms behind an unusually slow holder, so the measurement starts again when
+     * that holder is gone. */
     if (is_first_reply || (!queue->has_moved && seen->token != queue->pace_token)) {
         queue->has_moved = !is_first_reply;
         queue->pace_since = step->event->now;
@@ -209,6 +212,8 @@ bool queue_handle_free(const struct step *step)
     bool has_given_way = !instant_before(now, give_way_until);
 
     if (queue_must_join(step)) {
+        /* A reply cannot lead directly to STATE_POLLING (states.c), so pass through a delay of
+         * 0. */
         wait_delay(step, (struct duration){0});
         send_join(step);
     } else if (has_given_way && machine->queue.is_new && machine->seen.waiters.count > 0) {

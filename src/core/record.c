@@ -34,7 +34,7 @@ void observation_merge(struct observation *known, const struct observation *othe
     bool same = other->token == known->token && foreign_guid_equal(&other->guid, &known->guid);
     bool earlier = instant_before(other->since, known->since);
 
-    if (same == earlier) {
+    if ((same && earlier) || (!same && !earlier)) {
         *known = *other;
     }
 }

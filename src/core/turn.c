@@ -14,8 +14,8 @@ void turn_end(struct turn *turn, const struct machine *machine, struct instant n
 {
     bool waited = machine->observation.token != 0; /* we had to wait for another holder */
     bool of_slot = machine->params.slots > 1;
-    bool tokens_comparable =
-        !of_slot && !turn->of_slot; /* tokens of different slots cannot be compared */
+    /* Each slot counts its own tokens. */
+    bool tokens_comparable = !of_slot && !turn->of_slot;
     bool others_held =
         waited || (tokens_comparable && turn->token != 0 && machine->token > turn->token + 1);
     bool let_others_first = turn->free_until.ns != 0;
@@ -24,9 +24,11 @@ void turn_end(struct turn *turn, const struct machine *machine, struct instant n
     if (others_held || let_others_first) {
         turn->held_for = (struct duration){0};
         turn->wanted = others_held;
-        turn->in_vain = others_held                   ? 0
-                        : turn->in_vain < IN_VAIN_MAX ? (uint8_t)(turn->in_vain + 1)
-                                                      : IN_VAIN_MAX;
+        if (others_held) {
+            turn->in_vain = 0;
+        } else if (turn->in_vain < IN_VAIN_MAX) {
+            turn->in_vain++;
+        }
     }
     turn->token = machine->token;
     turn->of_slot = of_slot;

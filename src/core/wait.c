@@ -23,7 +23,9 @@ static void try_next_slot(const struct step *step)
 {
     struct machine *machine = step->machine;
 
-    machine->untried_slots = (uint8_t)(machine->untried_slots - (machine->untried_slots > 0));
+    if (machine->untried_slots > 0) {
+        machine->untried_slots--;
+    }
     machine->slot = (uint8_t)(machine->slot % machine->params.slots + 1);
     machine->mine.count = 0;
     machine->observing = false;
@@ -35,8 +37,8 @@ static void try_next_slot(const struct step *step)
 }
 
 /* Returns when a wait for a dead holder ends at the latest, if it begins now. With
- * take_over_wait_grows, it waits longer only after a second lease of silence. By then, a waiter
- * that tries often and keeps its sightings would have taken over without blocking. */
+ * take_over_wait_grows, it waits longer only after a second lease of silence. That spares waiters
+ * that try often and remember what they saw: they have taken over by then, without a long wait. */
 static struct instant extra_wait_end(const struct step *step, bool long_dead)
 {
     const struct machine *machine = step->machine;
@@ -253,7 +255,9 @@ static void observe_holder(const struct step *step)
     /* A new guid means a new lease, so restart the timer. The same guid never means a new lease: a
      * holder that sends a guid again still counts from when it first sent that guid. */
     if (!same_version) {
-        machine->renewed_slots |= (uint64_t)observation_is_own(machine) << machine->slot;
+        if (observation_is_own(machine)) {
+            machine->renewed_slots |= UINT64_C(1) << machine->slot;
+        }
         machine->observation = (struct observation){machine->seen.guid, machine->seen.token, now};
     }
     if (!same_version || !machine->observing || instant_is_never(machine->take_over_at)) {
@@ -311,7 +315,8 @@ static bool has_new_future_mark(const struct step *step, const struct record *re
 }
 
 /* True if our TAKE OVER was refused only because the holder has released the lock, which keeps the
- * guid and the token. Only such a refusal ends the observation of a version that is still there. */
+ * guid and the token. The refusal shows in machine.observing, which nothing else clears while the
+ * version stays the same. */
 static bool was_refused_by_release(const struct machine *machine, const struct record *record)
 {
     return !machine->observing && record_is_held(&machine->seen) && record_is_released(record) &&
@@ -329,8 +334,12 @@ static void found_free(const struct step *step, bool new_future_mark)
     bool run = once_is_wanted(&machine->params.run);
 
     machine->observing = false;
-    if (machine->params.fair && queue_handle_free(step)) {
-        return;
+    if (machine->params.fair) {
+        bool handled = queue_handle_free(step);
+
+        if (handled) {
+            return;
+        }
     }
     if (new_future_mark) {
         send_acquire(step);

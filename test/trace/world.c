@@ -157,7 +157,7 @@ static void narrate(struct world *world, size_t who, const struct event *event,
     }
     if (settles) {
         line_add(&line, " -> settles until %lld",
-                 (long long)((actor->machine.announce_at.ns - ORIGIN_NS) / MS_NS));
+                 (long long)((actor->machine.settle_until.ns - ORIGIN_NS) / MS_NS));
     }
     if (deadline.ns != machine_deadline(before).ns && deadline.ns != INT64_MIN &&
         !instant_is_never(deadline)) {
