@@ -137,15 +137,6 @@ static bool was_last_seen_busy(const struct machine *machine)
            (has_holder || seen->kind == RECORD_STRANGER || queue_ahead(machine) > 0);
 }
 
-/* Returns the result of a wait whose time is over. If its last request failed, that failure is the
- * result, unless the lock was busy when last seen: a standby that repeats a timed wait relies on
- * that to survive an outage. */
-static ddblock_status timeout_result(const struct machine *machine)
-{
-    return machine->failures == 0 || was_last_seen_busy(machine) ? DDBLOCK_NOT_ACQUIRED
-                                                                 : machine->last_failure;
-}
-
 /* Decides what to try after a delay. */
 void acquire_after_delay(const struct step *step)
 {
@@ -154,9 +145,7 @@ void acquire_after_delay(const struct step *step)
     if (is_take_over_due(step)) {
         send_take_over(step);
     } else if (timed_out(step) && !may_retry_after_timeout(step)) {
-        bool unanswered = machine->failures > 0 && machine->seen.kind == RECORD_UNKNOWN;
-
-        acquire_give_up(step, unanswered ? machine->last_failure : DDBLOCK_NOT_ACQUIRED);
+        acquire_give_up(step, DDBLOCK_NOT_ACQUIRED);
     } else if (machine->queue.retry == REQUEST_JOIN) {
         send_join(step);
     } else if (machine->observing ||
@@ -183,7 +172,7 @@ static void retry_or_give_up(const struct step *step, ddblock_status status)
     if (exhausted && !machine->params.keep_trying) {
         acquire_give_up(step, status);
     } else if (timed_out(step) && !may_retry_after_timeout(step)) {
-        acquire_give_up(step, machine->seen.kind == RECORD_UNKNOWN ? status : DDBLOCK_NOT_ACQUIRED);
+        acquire_give_up(step, DDBLOCK_NOT_ACQUIRED);
     } else {
         if (machine->params.keep_trying && (exhausted || machine->awaits_credentials)) {
             machine->still_trying = true;
@@ -322,41 +311,73 @@ static bool may_leave_queue(const struct machine *machine, ddblock_status status
             status == DDBLOCK_DONE || status == DDBLOCK_CROWDED);
 }
 
-void acquire_give_up(const struct step *step, ddblock_status status)
+/* One of our writes may have replaced a dead holder. Once we release the lock, the next holder
+ * finds no sign of that death, so we have to report it. */
+static void note_take_over_in_doubt(struct machine *machine)
 {
-    struct machine *machine = step->machine;
-
-    /* One of our writes may have replaced a dead holder. Once we release the lock, the next holder
-     * finds no sign of that death, so we have to report it. */
     if (guid_set_has_take_over(&machine->mine)) {
         machine->origin = DDBLOCK_ORIGIN_TAKEN_OVER;
         machine->origin_in_doubt = true;
     }
-    if (status == DDBLOCK_NOT_ACQUIRED && machine->awaits_credentials) {
-        status = machine->last_failure; /* refused credentials are never reported as a busy lock */
-    }
-    if (machine->config.is_pause && machine->seen_is_pause) {
-        /* A write in doubt may have replaced the earlier pause, so a release would end both. And it
-         * is the store that has failed us: a pause never keeps another one out. */
+}
+
+/* A pause holds a job's lock only to keep the job from running. A new pause replaces an earlier one
+ * at once. */
+static bool is_replacing_pause(const struct machine *machine)
+{
+    return machine->config.is_pause && machine->seen_is_pause;
+}
+
+/* A write in doubt may have replaced the earlier pause, and a release would then end both. Without
+ * guids, nothing is released. */
+static void keep_earlier_pause(struct machine *machine)
+{
+    if (is_replacing_pause(machine)) {
         machine->mine.count = 0;
-        if (status == DDBLOCK_NOT_ACQUIRED && machine->failures > 0) {
-            status = machine->last_failure;
-        }
+    }
+}
+
+/* True if the last failure must be reported even if the lock was busy. That holds for refused
+ * credentials, and for a pause that found another, since one pause never blocks another. */
+static bool failure_outweighs_holder(const struct machine *machine)
+{
+    return machine->awaits_credentials || (is_replacing_pause(machine) && machine->failures > 0);
+}
+
+/* Returns the result of a wait whose time is over. If its last request failed, that failure is the
+ * result, unless the lock was busy when last seen: a standby that repeats a timed wait relies on
+ * that to survive an outage. */
+static ddblock_status timeout_result(const struct machine *machine)
+{
+    return machine->failures == 0 || was_last_seen_busy(machine) ? DDBLOCK_NOT_ACQUIRED
+                                                                 : machine->last_failure;
+}
+
+/* Ends the acquisition without the lock. The status DDBLOCK_NOT_ACQUIRED says that the wait is
+ * over; the result may then still be the last request's failure. If the item may have a trace of
+ * us, a last request removes it, and release.c reports the result afterwards. */
+void acquire_give_up(const struct step *step, ddblock_status status)
+{
+    struct machine *machine = step->machine;
+
+    note_take_over_in_doubt(machine);
+    keep_earlier_pause(machine);
+    if (status == DDBLOCK_NOT_ACQUIRED && failure_outweighs_holder(machine)) {
+        status = machine->last_failure;
     }
     machine->result = status == DDBLOCK_NOT_ACQUIRED ? timeout_result(machine) : status;
-    if (machine->mine.count == 0 && may_leave_queue(machine, status)) {
+
+    if (machine->mine.count > 0) { /* one of our writes may have acquired the lock */
+        machine->giving_back = true;
+        machine->failures = 0;
+        machine->release_until = instant_add(step->event->now, duration_from_ms(GIVE_BACK_MS_MAX));
+        send_release(step, STATE_RELEASING);
+    } else if (may_leave_queue(machine, status)) {
         machine->giving_back = true;
         send_leave(step);
-        return;
-    }
-    if (machine->mine.count == 0) {
+    } else {
         step->effects->notice = NOTICE_NOT_ACQUIRED;
         step->effects->status = machine->result;
         machine_move(machine, STATE_ENDED);
-        return;
     }
-    machine->giving_back = true;
-    machine->failures = 0;
-    machine->release_until = instant_add(step->event->now, duration_from_ms(GIVE_BACK_MS_MAX));
-    send_release(step, STATE_RELEASING);
 }
