@@ -1,4 +1,19 @@
-/* acquire.c - acquires the lock, or gives up. */
+/* acquire.c - acquires the lock, or gives up.
+ *
+ * A lock is an item in a store, and is acquired by a conditional write. If the write is applied,
+ * hold.c keeps the lock. If it is refused, wait.c watches the holder, until the lock is free or the
+ * holder has let its lease run out and the lock can be taken over. (A fail-closed lock has no
+ * lease.) If the request fails, it is retried after a delay.
+ *
+ * A write that got no reply is "in doubt": it may have been applied. So each write stores a random
+ * guid in the item, and machine.mine lists those that may be there. With them we recognise the lock
+ * as ours in a later reply, or release it when we give up.
+ *
+ * Two limits apply. The wait for a holder ends after a timeout (params.by_time) or a number of
+ * attempts. Failed requests are counted separately, as tries.
+ *
+ * Nothing here blocks or does I/O. The send_ functions only fill in the step's request, and its
+ * reply comes to acquire_reply in a later step. */
 #include <assert.h>
 
 #include "base/status.h"
@@ -16,6 +31,8 @@ enum { GIVE_BACK_MS_MAX = 10000 };
 /* For how long after the timeout a failed request is still retried. This equals the longest time
  * that a request waits for its reply. */
 enum { RETRY_AFTER_TIMEOUT_MS = 5000 };
+
+/* ------------------------------------------------------------------ starting */
 
 /* Returns when an acquisition gives up while it is in a wait list, behind other acquisitions of the
  * same client. It sends no requests there, so a number of attempts is converted to the time that
@@ -51,7 +68,7 @@ static void start_limits(const struct step *step)
         machine->timeout_at = instant_add(step->event->now, machine->params.timeout);
     }
     machine->attempts_left = machine->params.retry_count;
-    if (machine->params.run.due_unix_ms == 0) {
+    if (machine->params.run.due_unix_ms == 0) { /* a job without a due time is due now */
         machine->params.run.due_unix_ms = step->event->wall_ms;
     }
 }
@@ -63,8 +80,9 @@ void acquire_join_wait_list(const struct step *step)
     machine_move(step->machine, STATE_WAIT_LISTED);
 }
 
-/* Returns the time until which this acquisition lets other processes go first. The delay takes at
- * most three quarters of the time that the acquisition may still wait. */
+/* Returns the time until which this acquisition lets other processes go first, because ours has
+ * just held the lock for long (turn.h). The delay takes at most three quarters of the time that the
+ * acquisition may still wait. */
 static struct instant others_turn_end(const struct step *step)
 {
     const struct machine *machine = step->machine;
@@ -74,6 +92,8 @@ static struct instant others_turn_end(const struct step *step)
                        instant_add(step->event->now, duration_scale(left, 3, 4)));
 }
 
+/* Sends the first write, or delays it for other processes. A fair acquisition needs no such delay,
+ * because it takes a number in a queue that is stored in the item (queue.c). */
 void acquire_start(const struct step *step)
 {
     struct machine *machine = step->machine;
@@ -86,7 +106,9 @@ void acquire_start(const struct step *step)
     others_turn_until = others_turn_end(step);
     /* In a wait list, seen was a copy of what another acquisition saw. Drop that copy. */
     machine->seen = (struct record){0};
-    if (machine->params.slots > 1) { /* start at a random slot, so that clients spread out */
+    /* A lock for N holders has N items, its slots. Start at a random one, so that clients spread
+     * out. */
+    if (machine->params.slots > 1) {
         machine->slot =
             (uint8_t)(1 + (((uint64_t)machine->params.slots * step->event->random) >> 32));
         machine->untried_slots = machine->params.slots;
@@ -99,11 +121,14 @@ void acquire_start(const struct step *step)
     }
 }
 
+/* ------------------------------------------------------------------ retrying */
+
 static bool timed_out(const struct step *step)
 {
     return !instant_before(step->event->now, step->machine->timeout_at);
 }
 
+/* True if we have watched the holder for long enough to take the lock from it. */
 static bool is_take_over_due(const struct step *step)
 {
     const struct machine *machine = step->machine;
@@ -137,6 +162,14 @@ static bool was_last_seen_busy(const struct machine *machine)
            (has_holder || seen->kind == RECORD_STRANGER || queue_ahead(machine) > 0);
 }
 
+/* True if the lock was held when last seen, or if we wait in its queue and have no ACQUIRE to
+ * repeat. A read then shows whether a write is worth sending. */
+static bool must_read_first(const struct machine *machine)
+{
+    return machine->observing ||
+           (machine->queue.number != 0 && machine->queue.retry != REQUEST_ACQUIRE);
+}
+
 /* Decides what to try after a delay. */
 void acquire_after_delay(const struct step *step)
 {
@@ -148,14 +181,16 @@ void acquire_after_delay(const struct step *step)
         acquire_give_up(step, DDBLOCK_NOT_ACQUIRED);
     } else if (machine->queue.retry == REQUEST_JOIN) {
         send_join(step);
-    } else if (machine->observing ||
-               (machine->queue.number != 0 && machine->queue.retry != REQUEST_ACQUIRE)) {
+    } else if (must_read_first(machine)) {
         send_read(step, REQUEST_READ, STATE_POLLING);
     } else {
         send_acquire(step);
     }
 }
 
+/* Handles a failure that may pass. The number of tries is limited, so that a wrong address is
+ * reported soon. But an acquisition with a timeout retries until then, if the store has answered it
+ * before or if keep_trying is set. */
 static void retry_or_give_up(const struct step *step, ddblock_status status)
 {
     struct machine *machine = step->machine;
@@ -166,6 +201,7 @@ static void retry_or_give_up(const struct step *step, ddblock_status status)
     machine->failures++;
     machine->last_failure = status;
     has_tries_left = pace_may_retry(machine->failures, machine->config.tries, step->event);
+    /* Acquisitions behind this one in the wait list see this through machine_outage. */
     machine->cut_off =
         !has_tries_left && machine->store_has_answered && !was_last_seen_busy(machine);
     exhausted = !has_tries_left && !outlasts_outage;
@@ -175,21 +211,21 @@ static void retry_or_give_up(const struct step *step, ddblock_status status)
         acquire_give_up(step, DDBLOCK_NOT_ACQUIRED);
     } else {
         if (machine->params.keep_trying && (exhausted || machine->awaits_credentials)) {
-            machine->still_trying = true;
+            machine->still_trying = true; /* makes the engine report the failure meanwhile */
         }
         wait_delay(step, backoff(step));
     }
 }
 
-/* Handles a write of ours that is known to have been applied. If the reply came after the write's
- * lease had ended, we take the lock over from ourselves, as from any dead holder. */
-void acquire_written(const struct step *step, const struct guid_sent *written, uint64_t token)
+/* ------------------------------------------------------------------ replies */
+
+/* Handles a write of ours that was applied, but whose lease was over before we learned of that. We
+ * take the lock over from ourselves, as from any dead holder. */
+static void handle_late_write(const struct step *step, const struct guid_sent *written,
+                              uint64_t token)
 {
     struct machine *machine = step->machine;
 
-    if (hold_begin(step, written, token)) {
-        return;
-    }
     machine->seen = (struct record){
         .kind = RECORD_FAIL_OPEN,
         .guid = foreign_guid_from(&written->guid),
@@ -210,6 +246,17 @@ void acquire_written(const struct step *step, const struct guid_sent *written, u
                    pace_backoff(machine->late_writes, DDBLOCK_UNAVAILABLE, step->event->random));
     } else {
         send_take_over(step);
+    }
+}
+
+/* Handles a write of ours that is known to have been applied, either from its reply or because the
+ * item has its guid. */
+void acquire_written(const struct step *step, const struct guid_sent *written, uint64_t token)
+{
+    bool in_time = hold_begin(step, written, token);
+
+    if (!in_time) {
+        handle_late_write(step, written, token);
     }
 }
 
@@ -267,6 +314,8 @@ static void handle_failure(const struct step *step)
     }
 }
 
+/* Handles the outcome of any request of an acquisition: a write that acquires, a read, or a JOIN,
+ * which adds our number to the queue. */
 void acquire_reply(const struct step *step)
 {
     struct machine *machine = step->machine;
@@ -296,11 +345,13 @@ void acquire_reply(const struct step *step)
         machine->queue.retry = REQUEST_NONE; /* the next poll shows why the JOIN was refused */
         wait_delay(step, queue_poll_period(step, machine->config.poll));
     } else if (outcome->record.kind == RECORD_UNKNOWN) {
-        send_read(step, REQUEST_READ_LATEST, STATE_READING_BACK);
+        send_read(step, REQUEST_READ_LATEST, STATE_READING_BACK); /* the refusal lacked the item */
     } else {
         wait_handle_item(step, &outcome->record);
     }
 }
+
+/* ------------------------------------------------------------------ giving up */
 
 /* True if the machine should remove its number from the queue as it gives up. It does not try after
  * a fault of the store or of the item, because that write would fail too. */

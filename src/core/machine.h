@@ -91,8 +91,8 @@ struct exported_lock {
     size_t mine_count;                /* 1 … GUIDS_MAX */
 };
 
-/* The states are in three groups: before, while and after the lock is held. Only the three
- * functions below rely on this order. */
+/* The states are in three groups: before, while and after the lock is held. Only the state_is_
+ * functions may rely on this order. */
 enum machine_state {
     STATE_IDLE,         /* before the acquisition */
     STATE_WAIT_LISTED,  /* behind another acquisition of the same lock by the same client */
@@ -157,7 +157,7 @@ struct machine {
     struct guid_set mine; /* the guids of our writes that the item may have, now or later */
     /* Fail-closed: until this time, the store may still apply a write that got no reply. */
     struct instant ghosts_until;
-    uint32_t failures;           /* consecutive requests without an answer, for the backoff */
+    uint32_t failures;           /* consecutive requests that failed, for the backoff */
     ddblock_status last_failure; /* why the last request failed; OK if it did not */
     struct instant resume_at;    /* when the delay, or the wait for the next sweep, is over */
 

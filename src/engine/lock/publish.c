@@ -274,6 +274,7 @@ static void log_if_given_up(const struct lock_task *task, enum notice notice,
          * take-over was in doubt. */
         lock_log_given_up(task, task->holder);
     } else if (notice == NOTICE_RELEASED && never_given_to_program) {
+        /* This slot was acquired, but its writer did not get all the others. */
         lock_log_given_up(task, task->previous);
     }
 }
@@ -290,7 +291,7 @@ void lock_publish(struct task *base, const struct effects *effects, const struct
     explain_step(task, effects, reply, &cause);
     (void)pthread_mutex_lock(&lock->engine->mutex);
     changed = publish_step(task, effects, reply, &cause);
-    never_given_to_program = lock->view->acquired != DDBLOCK_OK; /* as with a failed writer */
+    never_given_to_program = lock->view->acquired != DDBLOCK_OK;
     lock_task_notify(task, effects->notice, changed);
     (void)pthread_mutex_unlock(&lock->engine->mutex);
     /* Logging calls the program's code, which may be slow. So do it without the mutex, and after

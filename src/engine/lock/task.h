@@ -33,8 +33,8 @@ struct lock_task {
     int32_t queue_place;  /* position in the lock's queue, from 1; 0 if not queued */
     uint8_t holder_slot;  /* the slot that `holder` was seen in */
     bool gave_up_on_dead; /* blames_dead_holder, as of when the acquisition failed */
-    /* True if the acquisition would have failed by now without the option keep_trying. view.cause
-     * then describes the failure. */
+    /* A copy of machine.still_trying while the lock is being acquired. view.cause then describes
+     * the failure. */
     bool still_trying;
 
     /* Guarded by the engine's mutex. */
