@@ -152,9 +152,11 @@ struct machine {
     enum machine_state state;
     enum request_kind under_way; /* the request that has no reply yet; at most one */
 
-    struct record seen;   /* the item as it was last received */
-    bool seen_is_pause;   /* while acquiring: the item in seen is a pause, even an expired one */
-    struct guid_set mine; /* the guids of our writes that the item may have, now or later */
+    struct record seen; /* the item as it was last received */
+    bool seen_is_pause; /* while acquiring: seen is a pause, even an expired one */
+    bool store_has_answered;
+    bool awaits_credentials; /* while acquiring: a copy from the last request's outcome */
+    struct guid_set mine;    /* the guids of our writes that the item may have, now or later */
     /* Fail-closed: until this time, the store may still apply a write that got no reply. */
     struct instant ghosts_until;
     uint32_t failures;           /* consecutive requests that failed, for the backoff */
@@ -170,13 +172,11 @@ struct machine {
     struct instant attempt_end; /* when the current attempt ends; INSTANT_NEVER if not known yet */
     int64_t attempts_left;
     uint32_t late_writes; /* how many were confirmed only after their lease had ended */
-    bool store_has_answered;
     /* With keep_trying: the tries are used up or credentials are awaited, and the program can ask
      * for the cause. */
     bool still_trying;
     /* The store has answered without showing a busy lock, and has failed every try since. */
     bool cut_off;
-    bool awaits_credentials; /* a copy from the last request's outcome */
     bool cancelled;
     bool timed_out_in_wait_list; /* and so never sent a request */
 
