@@ -142,6 +142,20 @@ TEST(the_next_holder_has_no_data_of_the_last_one)
     lock_id_destroy(id);
 }
 
+TEST(an_acquisition_that_forgets_may_have_empty_data)
+{
+    struct contract *contract = *state;
+    struct lock_id *id = contract_id();
+    struct guid mine = hold(contract, id, "old");
+    struct request request = contract_request(REQUEST_ACQUIRE);
+
+    end(contract, id, &mine);
+    request.forget_ms = INT64_C(30) * 86400000;
+    assert_int_equal(contract_ask_with_data(contract, id, &request, "", 0).outcome.token, 2);
+    expect_data(contract, id, 0, "");
+    lock_id_destroy(id);
+}
+
 TEST(a_take_over_replaces_or_removes_the_data)
 {
     struct contract *contract = *state;
