@@ -1,6 +1,6 @@
 /* main.c - one of a changing set of workers that share shards evenly: shards TABLE SHARDS LEASE_MS
  *
- *  1. A worker becomes a member by taking a slot of the lock "workers".
+ *  1. A worker waits for a heartbeat, and becomes a member by taking a slot of the lock "workers".
  *  2. All members read all slots, and compute the same plan. It gives each its share of the shards.
  *  3. Each claims its share by writing it into its slot, so the next plan can leave it there.
  *  4. Each asks for the locks of its share, "shard-0", "shard-1", …, and works under them.
@@ -17,6 +17,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "clock.h"
 #include "membership.h"
 #include "plan.h"
 #include "work.h"
@@ -27,6 +28,7 @@ enum {
     LEASE_MS_MAX = 3600000,          /* A dead worker's shards would wait for hours. */
     REGAIN_MS = 600000,              /* After an outage of up to this long, locks are kept. */
     RELEASE_MS = 3000,               /* Well within Docker's ten seconds after SIGTERM. */
+    SIGNAL_MS = 100,                 /* How soon a newcomer notices a signal. */
 };
 
 static struct membership membership;
@@ -34,7 +36,7 @@ static struct worker worker;
 static atomic_bool ending;
 
 /* Repeats the steps until a signal comes. None of them waits for the table. Returns false after a
- * failure that a person must fix, such as a missing table. */
+ * failed step of work, or a failure that a person must fix, such as a missing table. */
 static bool run(void)
 {
     while (!ending) {
@@ -49,9 +51,26 @@ static bool run(void)
         if (!worker_keep_locks(&worker, &share)) {
             return false;
         }
-        worker_work(&worker);
+        if (!worker_work(&worker)) {
+            return false;
+        }
     }
     return true;
+}
+
+/* Waits for a heartbeat, which is a third of the lease. A dead member's slot is dealt a share until
+ * it is freed, so a worker that keeps crashing as it starts must not become a member. Returns false
+ * if a signal ends the wait. */
+static bool wait_to_join(int lease_ms)
+{
+    int heartbeat_ms = lease_ms / 3;
+    int64_t end_ms = clock_now_ms() + heartbeat_ms;
+
+    fprintf(stderr, "joining in %d ms\n", heartbeat_ms);
+    while (!ending && clock_now_ms() < end_ms) {
+        clock_sleep_until(clock_now_ms() + SIGNAL_MS);
+    }
+    return !ending;
 }
 
 static void on_signal(int number)
@@ -120,14 +139,22 @@ int main(int argc, char **argv)
     }
     sigaction(SIGTERM, &action, NULL);
     sigaction(SIGINT, &action, NULL);
-    if (!open_table(argv[1], lease_ms, &store, &client) ||
-        !membership_start(&membership, store, client, shard_count, lease_ms)) {
+    if (!open_table(argv[1], lease_ms, &store, &client)) {
+        return 1;
+    }
+    if (!wait_to_join(lease_ms)) {
+        ddblock_client_close(client);
+        ddblock_store_close(store);
+        return 0;
+    }
+    if (!membership_start(&membership, store, client, shard_count, lease_ms)) {
         return 1;
     }
     worker_init(&worker, client, shard_count);
 
     bool succeeded = run();
 
+    worker_stop(&worker);
     if (ddblock_client_release_all(client, RELEASE_MS, &error) != DDBLOCK_OK) {
         fprintf(stderr, "%s\n", error.message); /* Those locks expire. */
     }

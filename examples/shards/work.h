@@ -3,12 +3,17 @@
 #define WORK_H
 
 #include <ddblock/ddblock.h>
-#include <stdbool.h>
 
 /* The longest that a step takes. Keep it under 6 s, or SIGTERM can take over ten seconds. */
 enum { WORK_STEP_MS = 500 };
 
-/* Does one step of work, such as one batch of records. Returns true if there is more to do at once.
+enum work_result {
+    WORK_MORE,   /* There is more to do at once. */
+    WORK_IDLE,   /* There is nothing to do for now. */
+    WORK_FAILED, /* This worker cannot go on. It releases all its shards, and exits with 1. */
+};
+
+/* Does one step of work, such as one batch of records.
  *
  *  - Send the lock's fencing token with each write, and have the resource refuse one that is lower
  *    than the highest it has seen for that shard. That stops a step which takes too long.
@@ -17,7 +22,18 @@ enum { WORK_STEP_MS = 500 };
  *  - Save the progress in each step, since any step may be this worker's last on the shard.
  *  - The next worker repeats a step that was not saved. So an effect that no token guards, such as
  *    an email, can happen twice.
+ *  - After a failure, print its cause and return WORK_FAILED. Do not call exit, or the shards wait
+ *    for two leases. If the cause is in the shard, such as a bad record, return WORK_IDLE instead:
+ *    it would end one worker after another.
  *  - Do not keep `lock` after the step. */
-bool work_step(int shard, const ddblock_lock *lock);
+enum work_result work_step(int shard, const ddblock_lock *lock);
+
+/* Closes what the steps have opened for a shard. It is called once after a series of steps, all of
+ * which have the same token: when the shard is given up, its lock is lost or about to expire, or
+ * the worker ends.
+ *
+ *  - Do not write to the resource, since another worker may already have the shard.
+ *  - Return quickly, since all shards may stop at once. */
+void work_stop(int shard);
 
 #endif

@@ -22,10 +22,19 @@ void worker_init(struct worker *worker, ddblock_client *client, int shard_count)
     }
 }
 
+static void stop_shard(struct worker *worker, int shard)
+{
+    if (worker->step_tokens[shard] != 0) {
+        work_stop(shard);
+        worker->step_tokens[shard] = 0;
+    }
+}
+
 bool worker_keep_locks(struct worker *worker, const struct share *share)
 {
     for (int shard = 0; shard < worker->shard_count; shard++) {
         if (!share->has[shard]) {
+            stop_shard(worker, shard);
             wanted_lock_drop(&worker->locks[shard]); /* No step is running: it is this thread. */
         } else if (!wanted_lock_keep(&worker->locks[shard])) {
             return false;
@@ -40,18 +49,44 @@ static bool may_work(const ddblock_lock *lock)
     return lock != NULL && ddblock_lock_remaining_ms(lock) > WORK_STEP_MS;
 }
 
-void worker_work(struct worker *worker)
+static enum work_result step_shard(struct worker *worker, int shard)
+{
+    const ddblock_lock *lock = worker->locks[shard].handle;
+
+    if (lock != NULL && ddblock_lock_fencing_token(lock) != worker->step_tokens[shard]) {
+        stop_shard(worker, shard); /* Any earlier steps were under a lock that has been lost. */
+    }
+    if (!may_work(lock)) {
+        stop_shard(worker, shard);
+        return WORK_IDLE;
+    }
+    worker->step_tokens[shard] = ddblock_lock_fencing_token(lock);
+    return work_step(shard, lock);
+}
+
+bool worker_work(struct worker *worker)
 {
     int64_t end_ms = clock_now_ms() + WORK_PERIOD_MS;
     int idle_in_a_row = 0;
 
     while (idle_in_a_row < worker->shard_count && clock_now_ms() < end_ms) {
         int shard = worker->next_shard;
-        const ddblock_lock *lock = worker->locks[shard].handle;
-        bool busy = may_work(lock) && work_step(shard, lock);
+        enum work_result result = step_shard(worker, shard);
 
-        idle_in_a_row = busy ? 0 : idle_in_a_row + 1;
+        if (result == WORK_FAILED) {
+            fprintf(stderr, "leaving, because a step on shard %d has failed\n", shard);
+            return false;
+        }
+        idle_in_a_row = result == WORK_MORE ? 0 : idle_in_a_row + 1;
         worker->next_shard = (shard + 1) % worker->shard_count;
     }
     clock_sleep_until(end_ms);
+    return true;
+}
+
+void worker_stop(struct worker *worker)
+{
+    for (int shard = 0; shard < worker->shard_count; shard++) {
+        stop_shard(worker, shard);
+    }
 }

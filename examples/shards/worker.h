@@ -11,6 +11,7 @@ struct worker {
     int shard_count;
     int next_shard; /* Whose turn it is to get a step of work. */
     struct wanted_lock locks[SHARDS_MAX];
+    uint64_t step_tokens[SHARDS_MAX]; /* The token of the last step, or 0 if no work_stop is due. */
 };
 
 void worker_init(struct worker *worker, ddblock_client *client, int shard_count);
@@ -21,7 +22,11 @@ void worker_init(struct worker *worker, ddblock_client *client, int shard_count)
 bool worker_keep_locks(struct worker *worker, const struct share *share);
 
 /* Gives steps of work to the shards whose locks are held, in turn, for about a tenth of a second.
- * If none has anything to do, it sleeps for the rest of that time. */
-void worker_work(struct worker *worker);
+ * If none has anything to do, it sleeps for the rest of that time. Returns false as soon as a
+ * step fails. */
+bool worker_work(struct worker *worker);
+
+/* Stops the work on all shards. Their locks stay held. */
+void worker_stop(struct worker *worker);
 
 #endif

@@ -2,10 +2,12 @@
 "use strict";
 
 const assert = require("assert");
+const fs = require("fs");
+const path = require("path");
 const { test } = require("node:test");
 
-const { start } = require("../support/tool");
-const { EXAMPLE, Fleet, NEEDS_EMULATOR } = require("./fleet");
+const { DDBLOCK, start } = require("../support/tool");
+const { EXAMPLE, Fleet, NEEDS_EMULATOR, openShards } = require("./fleet");
 
 test("a second worker gets half of the shards, and gives them back at SIGTERM", NEEDS_EMULATOR, async t =>
 {
@@ -17,9 +19,37 @@ test("a second worker gets half of the shards, and gives them back at SIGTERM", 
 
     await fleet.until("work on four shards", () => second.log.match(/^working on shard \d with token \d+$/gm)?.length >= 4);
     await fleet.even("a join", [first], 4);
+    await fleet.until("work_stop for the shards that have moved", () => openShards(first) === 4);
     await fleet.end(second, "SIGTERM");
     await fleet.even("SIGTERM");
     await fleet.finish();
+});
+
+test("after a failed step, the worker stops its work and releases its locks", NEEDS_EMULATOR, async t =>
+{
+    const fleet = await Fleet.create(t, 8, 6000);
+    const worker = fleet.join();
+    const held = async () => (await start(DDBLOCK, ["list", "--held", "--table", fleet.table], { env: fleet.env }).ended).output;
+
+    await fleet.even("the start");
+    assert.match(await held(), /shard-7/);
+    fs.writeFileSync(path.join(fleet.directory, `fail-${worker.pid}`), "");
+    const { status, output } = await worker.ended;
+
+    assert.match(output, /a step on shard \d has failed/);
+    assert.strictEqual(status, 1);
+    assert.strictEqual(openShards(worker), 0);
+    assert.doesNotMatch(await held(), /shard-\d|workers/);
+});
+
+test("SIGTERM ends a newcomer's wait, in which it has sent nothing", NEEDS_EMULATOR, async t =>
+{
+    const fleet = await Fleet.create(t, 8, 3600000);
+    const worker = fleet.join();
+
+    await fleet.until("the wait", () => worker.log.includes("joining in 1200000 ms"));
+    await fleet.finish();
+    assert.deepStrictEqual(fleet.requests, {});
 });
 
 test("a missing table ends the worker", NEEDS_EMULATOR, async t =>

@@ -71,6 +71,15 @@ class Resource
     }
 }
 
+/** How many shards the worker has worked on without a work_stop since.
+ * @param {{log: string}} worker */
+function openShards(worker)
+{
+    const count = pattern => worker.log.match(pattern)?.length ?? 0;
+
+    return count(/^working on shard/gm) - count(/^stopped working on shard/gm);
+}
+
 class Fleet
 {
     /** Creates the table. What is left running is killed at the end of the test t.
@@ -148,10 +157,11 @@ class Fleet
      * @param {"SIGTERM" | "SIGKILL"} signal */
     async end(worker, signal)
     {
-        const exit = once(worker, "exit", { signal: AbortSignal.timeout(10000) });
+        const exit = once(worker, "close", { signal: AbortSignal.timeout(10000) });
 
         assert.ok(worker.kill(signal), `a worker has ended early:\n${worker.log}`);
         assert.deepStrictEqual(await exit, signal === "SIGTERM" ? [0, null] : [null, signal], worker.log);
+        assert.ok(signal === "SIGKILL" || openShards(worker) === 0, `a shard was left open:\n${worker.log}`);
         this.workers = this.workers.filter(other => other !== worker);
     }
 
@@ -207,4 +217,4 @@ class Fleet
     }
 }
 
-module.exports = { EXAMPLE, Fleet, NEEDS_EMULATOR };
+module.exports = { EXAMPLE, Fleet, NEEDS_EMULATOR, openShards };

@@ -1,6 +1,7 @@
 /* recording_work.c - the work of examples/shards in the tests: each step is a write to the resource
  * of fleet.js, as a line "PID SHARD TOKEN" in the file "writes". A step hangs before its write
- * while the file "hang-PID" exists. */
+ * while the file "hang-PID" exists, and fails if "fail-PID" does. The process aborts if work_stop
+ * is not called as work.h says. */
 #include "work.h"
 
 #include <fcntl.h>
@@ -9,16 +10,41 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-bool work_step(int shard, const ddblock_lock *lock)
+#include "plan.h"
+
+static uint64_t open_tokens[SHARDS_MAX];
+
+static bool is_told_to(const char *what)
+{
+    char name[32];
+
+    snprintf(name, sizeof(name), "%s-%d", what, getpid());
+    return access(name, F_OK) == 0;
+}
+
+void work_stop(int shard)
+{
+    if (open_tokens[shard] == 0) {
+        abort();
+    }
+    open_tokens[shard] = 0;
+    fprintf(stderr, "stopped working on shard %d\n", shard);
+}
+
+enum work_result work_step(int shard, const ddblock_lock *lock)
 {
     static int writes = -1;
     uint64_t token = ddblock_lock_fencing_token(lock);
-    char hang[32];
     char line[64];
     int size = snprintf(line, sizeof(line), "%d %d %" PRIu64 "\n", getpid(), shard, token);
 
-    snprintf(hang, sizeof(hang), "hang-%d", getpid());
-    while (access(hang, F_OK) == 0) {
+    if (open_tokens[shard] == 0) {
+        open_tokens[shard] = token;
+        fprintf(stderr, "working on shard %d\n", shard);
+    } else if (open_tokens[shard] != token) {
+        abort();
+    }
+    while (is_told_to("hang")) {
         usleep(100000);
     }
     if (writes < 0) {
@@ -27,5 +53,5 @@ bool work_step(int shard, const ddblock_lock *lock)
     if (write(writes, line, (size_t)size) != size) {
         abort();
     }
-    return false;
+    return is_told_to("fail") ? WORK_FAILED : WORK_IDLE;
 }

@@ -8,7 +8,7 @@ const path = require("path");
 const { describe, it } = require("node:test");
 const { setTimeout: sleep } = require("timers/promises");
 
-const { Fleet, NEEDS_EMULATOR } = require("./fleet");
+const { Fleet, NEEDS_EMULATOR, openShards } = require("./fleet");
 
 const SHARDS = 128;
 const LEASE_MS = 10000;
@@ -64,6 +64,7 @@ async function disrupt(fleet, network)
     await sleep(0.5 * fleet.leaseMs);
     fleet.resource.catchUp();
     assert.strictEqual(fleet.resource.writers.size, 0, "work went on without a lease");
+    await fleet.until("work_stop for every shard", () => fleet.workers.every(worker => openShards(worker) === 0));
     fleet.network = "up";
 }
 
@@ -127,6 +128,23 @@ describe("shards", { ...NEEDS_EMULATOR, concurrency: 2 }, () =>
 
         await fleet.finish();
         t.diagnostic(`ended ${((performance.now() - began) / 1000).toFixed(1)} s after SIGTERM in an outage`);
+    });
+
+    it("a worker that keeps crashing as it starts takes no shard from the others", async t =>
+    {
+        const fleet = await fleetAtWork(t, 3, { shards: 24, direct: true });
+
+        await fleet.until("eight open shards each", () => fleet.workers.every(worker => openShards(worker) === 8));
+        for (let crashes = 0; crashes < 8; crashes++)
+        {
+            const crashing = fleet.join();
+
+            await sleep(1000);
+            await fleet.end(crashing, "SIGKILL");
+            await sleep(1000);
+            assert.deepStrictEqual(fleet.workers.map(openShards), [8, 8, 8]);
+        }
+        await fleet.finish();
     });
 
     it("a hung worker loses its shards, and its late write is refused", async t =>
