@@ -26,10 +26,6 @@ if(DDBLOCK_TESTS)
                          sh $<TARGET_FILE:example_first_lock_cpp>)
         set_tests_properties(example_first_lock_cpp PROPERTIES PASS_REGULAR_EXPRESSION "step 3, token 2")
     endif()
-    add_test(NAME example_fenced_write
-             COMMAND ${PROJECT_SOURCE_DIR}/test/docs/fenced_write.sh
-                     $<TARGET_FILE:ddblock_cli> $<TARGET_FILE:example_fenced_write>)
-    set_tests_properties(example_fenced_write PROPERTIES SKIP_RETURN_CODE 77)
     add_test(NAME example_snippets
              COMMAND ${PROJECT_SOURCE_DIR}/test/docs/snippets.sh
                      ${PROJECT_SOURCE_DIR}/docs/embedding.md ${PROJECT_SOURCE_DIR}/include)

@@ -40,6 +40,10 @@ int dynamodb_call(const char *operation, const char *body, char *answer, size_t 
     long status = 0;
     CURL *curl = curl_easy_init();
 
+    if (curl == NULL) {
+        snprintf(answer, answer_size, "libcurl cannot start");
+        return 0;
+    }
     answer[0] = '\0';
     curl_easy_setopt(curl, CURLOPT_URL, setting("AWS_ENDPOINT_URL_DYNAMODB"));
     if (setting("AWS_ENDPOINT_URL_DYNAMODB")[0] == '\0') {
@@ -62,8 +66,13 @@ int dynamodb_call(const char *operation, const char *body, char *answer, size_t 
     curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, keep);
     curl_easy_setopt(curl, CURLOPT_WRITEDATA, &kept);
     curl_easy_setopt(curl, CURLOPT_TIMEOUT, 10L);
-    if (curl_easy_perform(curl) == CURLE_OK) {
+
+    CURLcode result = curl_easy_perform(curl);
+
+    if (result == CURLE_OK) {
         curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
+    } else {
+        snprintf(answer, answer_size, "no answer: %s", curl_easy_strerror(result));
     }
     curl_slist_free_all(headers);
     curl_easy_cleanup(curl);

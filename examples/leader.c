@@ -82,8 +82,12 @@ static enum outcome campaign(ddblock_client *client, const char *address)
         outcome = FAILED;
     }
     /* This also cancels a wait. ddblock_release could take more than ten seconds. */
-    if (ddblock_release_within(lock, RELEASE_MS, &error) != DDBLOCK_OK) {
+    status = ddblock_release_within(lock, RELEASE_MS, &error);
+    if (status != DDBLOCK_OK) {
         fprintf(stderr, "%s\n", error.message);
+    }
+    if (status == DDBLOCK_LOST && outcome == FINISHED) {
+        return FAILED; /* Another leader may have worked at the same time. */
     }
     return outcome;
 }

@@ -37,12 +37,12 @@ static ddblock_status use_fail_closed(ddblock_store *store, ddblock_error *error
 }
 
 /* Stands for the program's event loop. DDBLOCK_EVENT_LOST is the package's lock.on("error"). */
-static void work(ddblock_client *client, int seconds)
+static void work(ddblock_client *client, long seconds)
 {
     struct pollfd events = {.fd = ddblock_client_event_fd(client), .events = POLLIN};
     ddblock_event event;
 
-    for (int step = 0; step < seconds; step++) {
+    for (long step = 0; step < seconds; step++) {
         poll(&events, 1, 1000);
         while (ddblock_client_next_event(client, &event) == DDBLOCK_OK) {
             if (event.kind == DDBLOCK_EVENT_LOST) {
@@ -54,7 +54,7 @@ static void work(ddblock_client *client, int seconds)
 }
 
 /* If the process crashes, a fail-open lock expires one lease after its last heartbeat. */
-static ddblock_status use_fail_open(ddblock_store *store, int seconds, ddblock_error *error)
+static ddblock_status use_fail_open(ddblock_store *store, long seconds, ddblock_error *error)
 {
     ddblock_client_options options;
     ddblock_id id = ddblock_id_string("my-fail-open-lock");
@@ -87,7 +87,13 @@ int main(int argc, char **argv)
     ddblock_dynamodb_options table;
     ddblock_store *store = NULL;
     ddblock_error error;
+    char *end = NULL;
+    long seconds = strtol(argc > 1 ? argv[1] : "1", &end, 10);
 
+    if (argc > 2 || *end != '\0' || seconds < 0) {
+        fprintf(stderr, "usage: table [SECONDS]\n");
+        return 64;
+    }
     setvbuf(stdout, NULL, _IOLBF, 0);
     ddblock_dynamodb_options_init(&table);
     table.region = "us-east-1";
@@ -99,7 +105,7 @@ int main(int argc, char **argv)
         status = use_fail_closed(store, &error);
     }
     if (status == DDBLOCK_OK) {
-        status = use_fail_open(store, argc > 1 ? atoi(argv[1]) : 1, &error);
+        status = use_fail_open(store, seconds, &error);
     }
     if (status != DDBLOCK_OK) {
         fprintf(stderr, "%s: %s\n", ddblock_status_name(status), error.message);

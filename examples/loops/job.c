@@ -27,15 +27,15 @@ bool job_open(struct job *job, int argc, char **argv)
 {
     ddblock_file_options options;
     ddblock_error error;
+    char *end = NULL;
+    long steps = strtol(argc == 3 ? argv[2] : "3", &end, 10);
 
-    *job = (struct job){.first.name = "first", .second.name = "second", .steps = 3};
-    if (argc < 2 || argc > 3) {
+    *job = (struct job){.first.name = "first", .second.name = "second"};
+    if (argc < 2 || argc > 3 || *end != '\0' || steps < 1) {
         fprintf(stderr, "usage: %s FILE [STEPS]\n", argv[0]);
         return false;
     }
-    if (argc == 3) {
-        job->steps = atoi(argv[2]);
-    }
+    job->steps = steps;
     (void)setvbuf(stdout, NULL, _IOLBF, 0); /* for readers of a pipe */
     ddblock_file_options_init(&options);
     options.path = argv[1];
@@ -76,6 +76,7 @@ static void finish(struct job *job, struct job_lock *lock)
     }
     if (ddblock_release(lock->handle, &error) != DDBLOCK_OK) {
         fprintf(stderr, "%s: %s\n", lock->name, error.message);
+        job->release_failed = true;
     }
     lock->handle = NULL;
     lock->held = false;
@@ -135,7 +136,7 @@ void job_on_timer(struct job *job)
     job->step++;
     /* The work that the locks guard. Each write carries the tokens, and the resource refuses a
      * token that is lower than one it has seen. */
-    printf("step %d, tokens %" PRIu64 " and %" PRIu64 "\n", job->step,
+    printf("step %ld, tokens %" PRIu64 " and %" PRIu64 "\n", job->step,
            ddblock_lock_fencing_token(job->first.handle),
            ddblock_lock_fencing_token(job->second.handle));
     if (job->step == job->steps) {
@@ -155,5 +156,9 @@ int job_close(struct job *job)
     (void)ddblock_release(job->first.handle, NULL);
     ddblock_client_close(job->client);
     ddblock_store_close(job->store);
-    return job->steps > 0 && job->step == job->steps ? 0 : 1;
+    if (job->step != job->steps) {
+        fprintf(stderr, "the work is unfinished\n");
+        return 1;
+    }
+    return job->step > 0 && !job->release_failed ? 0 : 1;
 }

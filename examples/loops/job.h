@@ -23,9 +23,10 @@ struct job {
     ddblock_client *client;
     struct job_lock first; /* acquired one after the other. All programs must use the same order, */
     struct job_lock second; /* or two of them could deadlock */
-    int step;
-    int steps;
+    long step;
+    long steps;
     bool stopping;
+    bool release_failed;
 };
 
 /* Begins the job: PROGRAM FILE [STEPS], by default 3. Prints the reason if it fails. Call job_close
@@ -40,7 +41,8 @@ void job_on_timer(struct job *job);
 void job_stop(struct job *job);
 bool job_is_over(const struct job *job);
 
-/* Frees everything. Returns the program's exit status: 0 if all steps were done. */
+/* Frees everything. Returns the program's exit status: 0 if all steps were done, and both locks
+ * were held until their release. */
 int job_close(struct job *job);
 
 #endif

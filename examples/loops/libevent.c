@@ -51,6 +51,7 @@ int main(int argc, char **argv)
     struct timeval period = {.tv_usec = JOB_PERIOD_MS * 1000};
     struct event *events[4] = {0};
     bool ready = job_open(&program.job, argc, argv);
+    int rc = -1;
 
     if (ready && program.base != NULL) {
         events[0] =
@@ -60,8 +61,11 @@ int main(int argc, char **argv)
         events[3] = evsignal_new(program.base, SIGTERM, on_signal, &program);
         if (add(events[0], NULL) && add(events[1], &period) && add(events[2], NULL) &&
             add(events[3], NULL)) {
-            (void)event_base_dispatch(program.base);
+            rc = event_base_dispatch(program.base);
         }
+    }
+    if (ready && rc < 0) {
+        fprintf(stderr, "libevent: cannot run the loop\n");
     }
     for (int i = 0; i < 4; i++) { /* before the client, whose descriptor the first one watches */
         if (events[i] != NULL) {

@@ -77,6 +77,7 @@ expect_free() {
     wait_until grep -q "step 2" "$OUT"
     kill -TERM "$job"
     expect_job 1
+    grep -q "the work is unfinished" "$OUT"
     expect_free first
     expect_free second
 }
@@ -88,4 +89,24 @@ expect_free() {
     expect_job 1
     grep -q "lost second: " "$OUT"
     expect_free first
+}
+
+@test "a loss that only the release notices is a failure" {
+    start_job 50 # These steps end before the first heartbeat.
+    wait_until grep -q "step 1" "$OUT"
+    kill -STOP "$job"
+    run ddblock break --yes second
+    kill -CONT "$job"
+    expect_job 1
+    grep -Eq "somebody else|lost " "$OUT"
+}
+
+@test "wrong arguments and a file that does not open are reported" {
+    local steps
+    for steps in 0 many 3x; do
+        run ! timeout 20 "$EXAMPLE" "$FILE" "$steps"
+        [[ $output == usage:* ]]
+    done
+    run -1 "$EXAMPLE" "$BATS_TEST_TMPDIR/missing/locks"
+    [[ $output == *missing* ]]
 }

@@ -1,6 +1,7 @@
 /* poll.c - two locks in a loop around poll(2): poll FILE [STEPS] */
 #define _POSIX_C_SOURCE 200809L
 
+#include <errno.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -50,8 +51,9 @@ int main(int argc, char **argv)
         ready = false;
     }
     while (ready && !job_is_over(&job)) {
-        if (poll(fds, COUNT, -1) < 0) {
-            continue; /* a signal that is not ours */
+        if (poll(fds, COUNT, -1) < 0 && errno != EINTR) {
+            perror("poll");
+            break;
         }
         if (fds[LOCKS].revents != 0) { /* before the timer: a lock may have been lost */
             job_on_events(&job);

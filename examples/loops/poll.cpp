@@ -9,7 +9,11 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
 #include <iostream>
+#include <stdexcept>
 
 using namespace std::chrono_literals;
 
@@ -30,8 +34,7 @@ struct guarded {
 class job
 {
   public:
-    job(const char *file, int steps)
-        : client_(ddblock::store::file(file)), left_(steps), stopping_(steps <= 0)
+    job(const char *file, long steps) : client_(ddblock::store::file(file)), left_(steps)
     {
         start(first_);
     }
@@ -74,9 +77,15 @@ class job
         return first_.over && second_.over;
     }
 
-    bool is_done() const
+    /* Once the job is over, throws unless all steps were done, and both locks were held until their
+     * release. */
+    void finish()
     {
-        return left_ == 0;
+        if (left_ > 0) {
+            throw std::runtime_error("the work is unfinished");
+        }
+        second_.lock.release();
+        first_.lock.release();
     }
 
   private:
@@ -123,9 +132,9 @@ class job
     ddblock::client client_;
     guarded first_{"first", {}, true};
     guarded second_{"second", {}, true};
-    int step_ = 0;
-    int left_;
-    bool stopping_;
+    long step_ = 0;
+    long left_;
+    bool stopping_ = false;
 };
 
 /* Signals as a descriptor. ddblock's threads block all signals themselves. */
@@ -144,28 +153,41 @@ int open_signals()
 
 int main(int argc, char **argv)
 {
-    if (argc < 2 || argc > 3) {
+    char *end = nullptr;
+    long steps = std::strtol(argc == 3 ? argv[2] : "3", &end, 10);
+
+    if (argc < 2 || argc > 3 || *end != '\0' || steps < 1) {
         std::cerr << "usage: " << argv[0] << " FILE [STEPS]\n";
         return 64;
     }
+    int signals = open_signals();
+
+    if (signals < 0) {
+        std::perror("signalfd");
+        return 1;
+    }
     try {
-        int signals = open_signals();
-        job work(argv[1], argc == 3 ? std::stoi(argv[2]) : 3);
+        job work(argv[1], steps);
 
         while (!work.is_over()) {
             pollfd fds[] = {{work.fd(), POLLIN, 0}, {signals, POLLIN, 0}};
             signalfd_siginfo signal;
 
-            (void)poll(fds, 2, period.count()); /* a server would use a timer */
-            work.on_events();                   /* before the step: a lock may have been lost */
+            /* A server would use a timer instead of this timeout. */
+            if (poll(fds, 2, period.count()) < 0 && errno != EINTR) {
+                std::perror("poll");
+                return 1;
+            }
+            work.on_events(); /* before the step: a lock may have been lost */
             work.on_timer();
             if (read(signals, &signal, sizeof(signal)) > 0) {
                 work.stop();
             }
         }
-        return work.is_done() ? 0 : 1;
-    } catch (const ddblock::error &error) {
+        work.finish();
+    } catch (const std::exception &error) {
         std::cerr << error.what() << '\n';
         return 1;
     }
+    return 0;
 }

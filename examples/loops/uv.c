@@ -36,7 +36,12 @@ static void on_locks(uv_poll_t *handle, int status, int events)
 {
     struct program *program = handle->data;
 
-    (void)status, (void)events;
+    (void)events;
+    if (status < 0) {
+        fprintf(stderr, "uv: %s\n", uv_strerror(status));
+        uv_stop(&program->loop);
+        return;
+    }
     job_on_events(&program->job);
     end_if_over(program);
 }
@@ -57,7 +62,11 @@ int main(int argc, char **argv)
     static struct program program;
     int rc = uv_loop_init(&program.loop);
 
-    if (rc == 0 && job_open(&program.job, argc, argv)) {
+    if (rc != 0) {
+        fprintf(stderr, "uv: %s\n", uv_strerror(rc));
+        return 1;
+    }
+    if (job_open(&program.job, argc, argv)) {
         program.locks.data = program.timer.data = &program;
         program.interrupt.data = program.terminate.data = &program;
         (void)uv_timer_init(&program.loop, &program.timer); /* these three cannot fail */

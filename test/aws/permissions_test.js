@@ -134,6 +134,7 @@ function record(t, sent)
 async function sendFence({ env, ddblock })
 {
     await ddblock(`table create ${TABLE}-fence`).ended;
+    await ddblock(`table create ${TABLE}-data`).ended;
     const example = start(path.join(BUILD, "examples/example_fenced_write"),
         [`${TABLE}-fence`, `${TABLE}-data`], { env, detached: true });
 

@@ -92,12 +92,20 @@ python() {
     PYTHONPATH=$RELEASE_BUILD/bindings/python exec "$ROOT/build/venv/test/bin/python" -u "$@"
 }
 
+# outlasts_conflicts COMMAND…: it sends its transaction again after a conflict, but not forever.
+outlasts_conflicts() {
+    run -0 node "$ROOT/test/docs/with_conflicts.js" 2 "$@"
+    [ "${lines[-1]}" = '3 transactions' ]
+    run -1 node "$ROOT/test/docs/with_conflicts.js" 99 "$@"
+    [[ $output == *TransactionCanceledException* && ${lines[-1]} == '5 transactions' ]]
+}
+
 @test "Python: a fenced write" {
     need_release_build
     export AWS_DEFAULT_REGION=$AWS_REGION
     ddblock table create reports
     block docs/fencing.md boto3 python >write.py
-    run -0 python write.py
+    PYTHONPATH=$RELEASE_BUILD/bindings/python outlasts_conflicts "$ROOT/build/venv/test/bin/python" write.py
     sed -i 's/^    put = /    __import__("os").system("ddblock break --yes --table locks report")\n&/' write.py
     run -1 python write.py
     [[ $output == *TransactionCanceledException* ]]
@@ -116,7 +124,7 @@ import { DynamoDB } from "@aws-sdk/client-dynamodb";
 const dynamodb = new DynamoDB();
 $(block docs/fencing.md withLock js)
 JS
-    with_addon node write.mjs
+    with_addon outlasts_conflicts node write.mjs
     sed -i 's/^    const put = /    execSync("ddblock break --yes --table locks report");\n&/' write.mjs
     run -1 with_addon node write.mjs
     [[ $output == *TransactionCanceledException* ]]

@@ -1,0 +1,48 @@
+#!/usr/bin/env bats
+# examples.bats - examples/fenced_write.c on the main emulator, and how the examples that use a table report failures.
+
+load helpers
+
+setup() {
+    without_configuration
+    use_own_account
+    PATH=$BUILD/examples:$PATH
+}
+
+@test "fenced_write: a write is sent again after a conflict, and the late one is refused" {
+    "$DDBLOCK" table create locks
+    "$DDBLOCK" table create data
+    run -0 node "$ROOT/test/docs/with_conflicts.js" 2 example_fenced_write locks data
+    [ "$output" = 'first, token 1: committed
+second, token 2: committed
+first, token 1: fenced off
+5 transactions' ]
+}
+
+@test "fenced_write: endless conflicts and a missing table of data are failures" {
+    "$DDBLOCK" table create locks
+    run -1 node "$ROOT/test/docs/with_conflicts.js" 99 example_fenced_write locks data
+    [[ $output == 'write: '*TransactionConflict* && ${lines[-1]} == '5 transactions' ]]
+    run -1 node "$ROOT/test/docs/with_conflicts.js" 0 example_fenced_write locks data
+    [[ $output == 'write: '*ResourceNotFound* && ${lines[-1]} == '1 transactions' ]]
+}
+
+# shellcheck disable=SC2086 # into words
+@test "a missing table of locks, and a store that does not open, are reported" {
+    local command
+    for command in first_lock 'fenced_write locks data' holder 'leader locks here' table 'shards locks 8 2000'; do
+        run -1 example_$command
+        [[ $output == *'there is no table'* ]]
+        AWS_ENDPOINT_URL_DYNAMODB=ftp://127.0.0.1 run -1 example_$command
+        [[ $output == *http* ]]
+    done
+}
+
+# shellcheck disable=SC2086 # into words
+@test "wrong arguments are reported" {
+    local command
+    for command in fenced_write 'fenced_write locks' leader 'table 10s' 'table 1 2'; do
+        run -64 example_$command
+        [[ $output == usage:* ]]
+    done
+}
