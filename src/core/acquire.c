@@ -150,8 +150,7 @@ static bool may_retry_after_timeout(const struct step *step)
            pace_may_retry(machine->failures, machine->config.tries, step->event);
 }
 
-/* True if the replies so far show that others have every slot, or are ahead in the queue. */
-static bool was_last_seen_busy(const struct machine *machine)
+bool machine_last_saw_busy(const struct machine *machine)
 {
     const struct record *seen = &machine->seen;
     bool saw_every_slot = machine->untried_slots == 0 || machine->observing;
@@ -203,7 +202,7 @@ static void retry_or_give_up(const struct step *step, ddblock_status status)
     has_tries_left = pace_may_retry(machine->failures, machine->config.tries, step->event);
     /* Acquisitions behind this one in the wait list see this through machine_outage. */
     machine->cut_off =
-        !has_tries_left && machine->store_has_answered && !was_last_seen_busy(machine);
+        !has_tries_left && machine->store_has_answered && !machine_last_saw_busy(machine);
     exhausted = !has_tries_left && !outlasts_outage;
     if (exhausted && !machine->params.keep_trying) {
         acquire_give_up(step, status);
@@ -400,8 +399,8 @@ static bool failure_outweighs_holder(const struct machine *machine)
  * that to survive an outage. */
 static ddblock_status timeout_result(const struct machine *machine)
 {
-    return machine->failures == 0 || was_last_seen_busy(machine) ? DDBLOCK_NOT_ACQUIRED
-                                                                 : machine->last_failure;
+    return machine->failures == 0 || machine_last_saw_busy(machine) ? DDBLOCK_NOT_ACQUIRED
+                                                                    : machine->last_failure;
 }
 
 /* Ends the acquisition without the lock. The status DDBLOCK_NOT_ACQUIRED says that the wait is

@@ -338,6 +338,9 @@ bool machine_lets_next_start(const struct machine *machine);
  * "first") has found all slots taken. */
 bool machine_may_overtake(const struct machine *machine, const struct machine *first);
 
+/* True if the replies so far show that others have every slot, or are ahead in the queue. */
+bool machine_last_saw_busy(const struct machine *machine);
+
 /* Returns the acquisition's failure if it has used up its tries and the lock was not busy when last
  * seen, and otherwise DDBLOCK_OK. Acquisitions that time out behind it in the wait list fail
  * likewise. A single failure does not count, or each isolated fault would fail all of them. Refused

@@ -76,6 +76,41 @@ describe("a waiter", { skip: !ENDPOINT, concurrency: true }, () =>
         });
     }
 
+    it("reports a busy lock to a writer if one slot is held, although a free one fails first", async t =>
+    {
+        const table = `busy-${crypto.randomUUID()}`;
+        const held = { guid: { S: "g" }, owner: { S: "ann" }, fencingToken: { N: "1" }, leaseDurationMs: { N: "600000" } };
+        const refusal = { status: 400, body: JSON.stringify({ __type: "ConditionalCheckFailedException", Item: held }) };
+        const asked = new Set();
+        /* Slots 2 and 3 are held at first. Then slot 2 is free but cannot be written, and slot 3 gets no reply. */
+        const { ddblock } = await tap(t, ENDPOINT, (operation, parameters, send) =>
+        {
+            const slot = parameters.Key?.id.S.match(/\d$/)?.[0];
+
+            if (slot === undefined)
+            {
+                return send(parameters);
+            }
+            if (operation === "UpdateItem" && !asked.has(slot))
+            {
+                asked.add(slot);
+                return refusal;
+            }
+            if (slot === "3")
+            {
+                return new Promise(() => {});
+            }
+            return operation === "GetItem" ? send(parameters) : errorReply("ReplicatedWriteConflictException");
+        });
+
+        await ddblock(`table create ${table}`).ended;
+        const line = `run --table ${table} --limit 3 --exclusive --lease 1m --wait 8s --poll 100ms a -- true`;
+        const { status, output } = await ddblock(line).ended;
+
+        assert.equal(status, 75, output);
+        assert.match(output, /slot 3: the lock is held by ann/);
+    });
+
     it("reports a busy lock if it last saw a holder", async t =>
     {
         const { lock } = await hold(t);

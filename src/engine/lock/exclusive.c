@@ -5,6 +5,7 @@
 
 #include "base/clock.h"
 #include "base/status.h"
+#include "engine/report/messages.h"
 #include "engine/loop/call.h"
 
 /* Guarded by the engine's mutex. */
@@ -286,6 +287,51 @@ static void announce(struct ddblock_lock *writer, const struct summary *all)
     notify(writer, NOTICE_ACQUIRED, DDBLOCK_OK);
 }
 
+/* True if the slot's time ran out during an outage that began after the slot had been read. */
+static bool timed_out_in_outage(const struct lock_task *slot)
+{
+    const struct machine *machine = &slot->machine;
+
+    return status_is_retryable(slot->view.acquired) && machine->params.by_time &&
+           machine->store_has_answered && !machine->awaits_credentials;
+}
+
+/* Returns a slot that the writer still waits for and that was busy when last seen, or NULL. */
+static struct lock_task *find_busy_slot(const struct ddblock_lock *writer)
+{
+    for (uint32_t i = 0; i < writer->exclusive->started; i++) {
+        struct lock_task *slot = &writer->tasks[i];
+
+        if (slot->view.acquired == DDBLOCK_PENDING && slot->machine.token == 0 &&
+            machine_last_saw_busy(&slot->machine)) {
+            return slot;
+        }
+    }
+    return NULL;
+}
+
+/* Decides the writer's result, now that this slot was lost or could not be acquired. At a timeout,
+ * the lock is busy if any slot is, whichever of them ends first. */
+static void decide_failure(struct ddblock_lock *writer, struct lock_task *failed)
+{
+    struct exclusive *state = writer->exclusive;
+    struct lock_task *busy = timed_out_in_outage(failed) ? find_busy_slot(writer) : NULL;
+    bool lost = failed->view.state == DDBLOCK_STATE_LOST;
+    ddblock_error cause = {0};
+
+    if (busy != NULL) {
+        explain_not_acquired(&cause, DDBLOCK_NOT_ACQUIRED, &busy->machine, NULL, "");
+        view_set_cause(&busy->view, &cause);
+        state->failure = DDBLOCK_NOT_ACQUIRED;
+        state->culprit = busy;
+    } else {
+        state->failure = lost ? DDBLOCK_LOST : failed->view.acquired;
+        state->culprit = failed;
+    }
+    copy_cause(writer, state->culprit, state->failure,
+               lost ? " was lost before all others were acquired" : "");
+}
+
 /* Updates a writer that is being acquired. Slot 1 is acquired first, and then all others at once.
  * If any slot fails, all are released before the failure is reported. */
 static void follow_acquisition(struct ddblock_lock *writer, const struct summary *all)
@@ -295,10 +341,7 @@ static void follow_acquisition(struct ddblock_lock *writer, const struct summary
     bool lost = worst->view.state == DDBLOCK_STATE_LOST;
 
     if (state->failure == DDBLOCK_OK && (lost || worst->view.state == DDBLOCK_STATE_RELEASED)) {
-        state->failure = lost ? DDBLOCK_LOST : worst->view.acquired;
-        state->culprit = worst;
-        copy_cause(writer, worst, state->failure,
-                   lost ? " was lost before all others were acquired" : "");
+        decide_failure(writer, worst);
     }
     if (state->failure != DDBLOCK_OK && all->concluded) {
         notify(writer, NOTICE_NOT_ACQUIRED, state->failure);
