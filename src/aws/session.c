@@ -208,6 +208,17 @@ void aws_session_ask(struct aws_session *session)
     }
 }
 
+/* A failure that ends the waiting call is not logged, because that call reports it. Once AWS
+ * refuses the keys, their source is asked every few seconds, and its outage is logged only once. */
+static bool is_worth_logging(const struct aws_session *session, ddblock_status failure,
+                             bool awaited)
+{
+    if (status_is_retryable(failure)) {
+        return !session->refusal_told || !aws_session_source_is_down(session);
+    }
+    return !awaited || session->credentials != NULL;
+}
+
 /* Fetches the provider's latest result, if there is one. awaited says that a call is waiting for
  * it. */
 static void hear(struct aws_session *session, bool awaited)
@@ -225,13 +236,12 @@ static void hear(struct aws_session *session, bool awaited)
         }
         return;
     case PROVIDER_FAILURE:
-        session->failure = failure;
-        session->refused = false; /* the old credentials stay in use */
-        /* A failure that ends the waiting call is not logged, because that call reports it. */
-        if (!awaited || session->credentials != NULL || status_is_retryable(failure.status)) {
+        if (is_worth_logging(session, failure.status, awaited)) {
             aws_settings_log(session->settings, DDBLOCK_LOG_WARNING, "no new credentials: %s",
                              failure.message);
         }
+        session->failure = failure;
+        session->refused = false; /* the old credentials stay in use */
         return;
     }
 }

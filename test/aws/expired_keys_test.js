@@ -114,7 +114,7 @@ class Source
 }
 
 /* Starts a standby behind a pause. The outage begins when its keys expire. */
-async function startStandby(t, name, outage, wait)
+async function startStandby(t, name, outage, options, paused = "a")
 {
     const table = `keys-${crypto.randomUUID()}`;
     const home = fs.mkdtempSync(path.join(os.tmpdir(), "keys-"));
@@ -128,9 +128,8 @@ async function startStandby(t, name, outage, wait)
     });
 
     await direct.ddblock(`table create ${table}`).ended;
-    await direct.ddblock(`run --table ${table} a -- true`).ended;
-    assert.equal((await direct.ddblock(`pause --table ${table} --for 1h a`).ended).status, 0);
-    const standby = ddblock(`run --quiet --wait ${wait} --table ${table} a -- echo leads`, {
+    assert.equal((await direct.ddblock(`pause --table ${table} --create --for 1h ${paused}`).ended).status, 0);
+    const standby = ddblock(`run ${options} --table ${table} a -- echo leads`, {
         env: { ...env, AWS_ACCESS_KEY_ID: "", AWS_SECRET_ACCESS_KEY: "", HOME: home, ...SOURCES[name].select(await source.start(), home) }
     });
 
@@ -140,7 +139,7 @@ async function startStandby(t, name, outage, wait)
         source.fail("a closed port");
         fs.rmSync(home, { recursive: true });
     });
-    return { source, standby, resume: () => direct.ddblock(`resume --table ${table} a`).ended };
+    return { source, standby, resume: () => direct.ddblock(`resume --table ${table} ${paused}`).ended };
 }
 
 describe("a wait whose keys have expired", { skip: !ENDPOINT, concurrency: true }, () =>
@@ -151,7 +150,7 @@ describe("a wait whose keys have expired", { skip: !ENDPOINT, concurrency: true 
         {
             it(`outlasts ${outage} from ${name}, and says so once`, async t =>
             {
-                const { source, standby, resume } = await startStandby(t, name, outage, "10m");
+                const { source, standby, resume } = await startStandby(t, name, outage, "--quiet");
 
                 await Promise.race([once(standby.stderr, "data"), standby.ended]);
                 await source.start();
@@ -165,7 +164,7 @@ describe("a wait whose keys have expired", { skip: !ENDPOINT, concurrency: true 
 
         it(`ends if ${name} refuses the role`, async t =>
         {
-            const { standby } = await startStandby(t, name, 403, "10m");
+            const { standby } = await startStandby(t, name, 403, "--quiet");
             const { status, output } = await standby.ended;
 
             assert.equal(status, 69, output);
@@ -175,10 +174,19 @@ describe("a wait whose keys have expired", { skip: !ENDPOINT, concurrency: true 
 
     it("reports the failure at its timeout, although it last saw the lock busy", async t =>
     {
-        const { standby } = await startStandby(t, "STS", 503, "20s");
+        const { standby } = await startStandby(t, "STS", 503, "--wait 25s");
         const { status, output } = await standby.ended;
 
         assert.equal(status, 69, output);
         assert.match(output, /still trying/);
+        assert.equal(output.match(/no new credentials/g).length, 1, output);
+    });
+
+    it("says so also if it is a writer that has its first slot", async t =>
+    {
+        const { standby } = await startStandby(t, "STS", 503, "--quiet --limit 2 --exclusive --lease 5m", "a/2");
+        const [warning] = await once(standby.stderr, "data", { signal: AbortSignal.timeout(60000) });
+
+        assert.match(String(warning), /still trying/);
     });
 });

@@ -55,6 +55,20 @@ int64_t ddblock_lock_remaining_ms(const ddblock_lock *lock)
 
 /* ------------------------------------------------------------------ our own hold */
 
+/* Sets the error if the acquisition keeps trying despite a failure. A writer's other slots count
+ * only if they await credentials, since the store has answered by the time that they start. */
+static void explain_still_trying(const struct ddblock_lock *lock, ddblock_error *error)
+{
+    for (uint32_t i = 0; i < lock->task_count; i++) {
+        const struct lock_task *task = &lock->tasks[i];
+
+        if (task->still_trying && (i == 0 || task->machine.awaits_credentials)) {
+            (void)view_cause(&task->view, task->view.cause_status, error);
+            return;
+        }
+    }
+}
+
 ddblock_state ddblock_lock_state(ddblock_lock *lock, ddblock_error *error)
 {
     const struct lock_view *view;
@@ -73,8 +87,8 @@ ddblock_state ddblock_lock_state(ddblock_lock *lock, ddblock_error *error)
     if (state == DDBLOCK_STATE_AT_RISK || state == DDBLOCK_STATE_LAPSED ||
         state == DDBLOCK_STATE_LOST) {
         (void)view_cause(view, view->cause_status, error);
-    } else if (state == DDBLOCK_STATE_WAITING && lock->tasks[0].still_trying) {
-        (void)view_cause(&lock->tasks[0].view, lock->tasks[0].view.cause_status, error);
+    } else if (state == DDBLOCK_STATE_WAITING) {
+        explain_still_trying(lock, error);
     }
     drop_mutex(lock);
     /* The lease may have ended before the engine's thread has noticed. We cannot use
