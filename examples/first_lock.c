@@ -8,7 +8,8 @@
 #define WAIT_MS  15000 /* How long to wait for the lock, or DDBLOCK_FOREVER. */
 #define STEP_MS  2000  /* The longest that one step of the work takes. */
 
-static_assert(LEASE_MS >= 3 * STEP_MS, "the lease, in milliseconds, must last several steps");
+static_assert(LEASE_MS >= 1000, "these times are in milliseconds");
+static_assert(LEASE_MS >= 3 * STEP_MS, "the lease must last several steps");
 
 static int fail(const char *what, const ddblock_error *error)
 {

@@ -62,6 +62,7 @@ static void start_limits(const struct step *step)
 
     machine->began = step->event->now;
     if (machine->params.fair && !machine->params.by_time) {
+        /* A fair acquisition waits by time, for as long as its attempts would have taken. */
         queue_replace_attempts(machine, instant_until(step->event->now, wait_list_end(step)));
     }
     if (machine->params.by_time) {
@@ -291,6 +292,7 @@ static void update_own_guids(const struct step *step)
         return;
     }
     if (outcome_is_found_or_refused(outcome) || write_failed) {
+        /* Keep the guid only if the reply shows it in the item. A failure shows no item. */
         if (!foreign_guid_is(&outcome->record.guid, &guid_set_newest(&machine->mine)->guid)) {
             guid_set_drop_newest(&machine->mine);
         }
@@ -378,8 +380,8 @@ static bool is_replacing_pause(const struct machine *machine)
     return machine->config.is_pause && machine->seen_is_pause;
 }
 
-/* A write in doubt may have replaced the earlier pause, and a release would then end both. Without
- * guids, nothing is released. */
+/* A write in doubt may have replaced the earlier pause, and a release would then end both. So forget
+ * our guids, which keeps acquire_give_up from sending that release. */
 static void keep_earlier_pause(struct machine *machine)
 {
     if (is_replacing_pause(machine)) {

@@ -67,9 +67,9 @@ write_slow() {
 }
 
 @test "the first program does not compile with a lease in seconds" {
-    sed -i 's/LEASE_MS 10000/LEASE_MS 10/' first_lock.c
+    sed -i 's/LEASE_MS 10000/LEASE_MS 10/; s/STEP_MS  2000/STEP_MS 2/' first_lock.c
     run -1 compile first_lock
-    [[ $output == *'the lease, in milliseconds'* ]]
+    [[ $output == *'these times are in milliseconds'* ]]
 }
 
 @test "the first program names a missing table, missing credentials and a missing emulator" {

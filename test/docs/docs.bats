@@ -72,7 +72,7 @@ measured() {
     diff <(sed -n '/^| | ddblock/,/^$/p' "$ROOT/README.md" | grep '^| [a-zA-Z]' | cut -d '|' -f 3-) \
         <(measured cycle requests; measured cycle CPU; measured start CPU
           measured handoff "$handoff"; measured handoff '… read units a second')
-    diff <(grep -oP 'ddblock takes \K[0-9.]+ s' "$ROOT/README.md") \
+    diff <(grep -oP 'ddblock hands off in \K[0-9.]+ s' "$ROOT/README.md") \
         <(grep -F "| $handoff |" "$ROOT/docs/performance.md" | cut -d '|' -f 4 | xargs) # the poll period of 1 s
 }
 

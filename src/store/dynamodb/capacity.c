@@ -34,6 +34,8 @@ static void describe_limit(int64_t units, const struct load *load, char ret_text
                    units, load->unit, plural(units), users, load->user, plural(users));
 }
 
+/* Even a table without limits can be throttled: by the quota of the account, or the limit for one
+ * partition key (developer guide, "DynamoDB throttling resolution guide"). */
 void capacity_examine(const struct table_description *table, struct findings *findings)
 {
     char writes[LIMIT_TEXT_SIZE];
