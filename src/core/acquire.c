@@ -380,8 +380,8 @@ static bool is_replacing_pause(const struct machine *machine)
     return machine->config.is_pause && machine->seen_is_pause;
 }
 
-/* A write in doubt may have replaced the earlier pause, and a release would then end both. So forget
- * our guids, which keeps acquire_give_up from sending that release. */
+/* A write in doubt may have replaced the earlier pause, and a release would then end both. So
+ * forget our guids, which keeps acquire_give_up from sending that release. */
 static void keep_earlier_pause(struct machine *machine)
 {
     if (is_replacing_pause(machine)) {
