@@ -162,6 +162,7 @@ is_listed_as() {
     others+=($!)
     wait_until grep -q waiting "$BATS_TEST_TMPDIR/waits"
     kill -STOP "${others[0]}" # or it might win the slot by chance
+    wait_until is_stopped "${others[0]}"
     kill -TERM "$holder_pid"
     expect_end 143 "$holder_pid"
     ddblock run --wait 20s "$LOCK/2" -- true
