@@ -33,20 +33,23 @@ async function hold(t)
     return { lock, release };
 }
 
-/* Runs a waiter whose first request is answered. Then the holder releases, and the proxy lets only reads through. */
+/* Runs a waiter whose first write to "a" is answered, after which the holder releases. All other writes fail. */
 async function waitForReleasedLock(t, options, failure)
 {
     const { lock, release } = await hold(t);
     let writes = 0;
     const { ddblock } = await tap(t, ENDPOINT, async (operation, parameters, send) =>
     {
-        if (operation !== "GetItem" && ++writes > 1)
+        if (operation !== "GetItem" && (parameters.Key.id.S !== "a" || ++writes > 1))
         {
             return failure;
         }
         const reply = await send(parameters);
 
-        await release();
+        if (operation !== "GetItem")
+        {
+            await release();
+        }
         return reply;
     });
 
