@@ -78,9 +78,10 @@ struct acquisition {
     int64_t queued_ns;    /* since when that has been in the item; 0: it is not */
     uint64_t first_token; /* of the item, when it sent its first request */
 
-    uint32_t busy_items;      /* bit N: item N was busy when last seen */
-    bool last_request_failed; /* before it began to clean up */
-    bool cleans_up;           /* it has sent a RELEASE or a LEAVE */
+    uint32_t busy_items;        /* bit N: item N was busy when last seen */
+    bool last_request_failed;   /* before it began to clean up */
+    enum write_kind last_write; /* the kind of that request */
+    bool cleans_up;             /* it has sent a RELEASE or a LEAVE */
 };
 
 /* A guid that was sent, and how long its sender may believe by it, counted from the first time. */

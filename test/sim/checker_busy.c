@@ -4,10 +4,13 @@
 
 static bool shows_busy(struct checker *checker, const struct history_event *answer)
 {
-    bool is_own = checker_is_own(checker, answer->acquisition, checker_sent(checker, answer->guid));
-    bool is_fair = checker_acquisition(checker, answer->acquisition)->fair;
+    const struct acquisition *acquisition = checker_acquisition(checker, answer->acquisition);
+    /* If the copy of a refused write was applied, its sender takes it for another holder. */
+    bool is_own = !acquisition->doubled &&
+                  checker_is_own(checker, answer->acquisition, checker_sent(checker, answer->guid));
 
-    return (answer->shown == SHOWN_HELD && !is_own) || (answer->shown == SHOWN_QUEUE && is_fair);
+    return (answer->shown == SHOWN_HELD && !is_own) ||
+           (answer->shown == SHOWN_QUEUE && acquisition->fair);
 }
 
 void checker_note_busy(struct checker *checker, const struct history_event *answer)
@@ -22,6 +25,7 @@ void checker_note_busy(struct checker *checker, const struct history_event *answ
         return;
     }
     acquisition->last_request_failed = answer->failed;
+    acquisition->last_write = answer->write;
     if (shows_busy(checker, answer)) {
         acquisition->busy_items |= item_bit;
     } else if (answer->shown != SHOWN_NOTHING) {
@@ -34,6 +38,11 @@ void check_busy(struct checker *checker, const struct history_event *event)
     const struct acquisition *acquisition = checker_acquisition(checker, event->acquisition);
 
     if (event->status != DDBLOCK_NOT_ACQUIRED || !acquisition->last_request_failed) {
+        return;
+    }
+    /* A waiter stays with a holder whom it is about to replace, without reading the other slots. */
+    if (acquisition->last_write == WRITE_TAKE_OVER &&
+        (acquisition->busy_items >> acquisition->item & 1) != 0) {
         return;
     }
     for (uint32_t i = 0; i < ITEMS_MAX; i++) {
