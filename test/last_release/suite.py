@@ -34,7 +34,14 @@ SUITES = {
     r"bindings/python/test/frameworks/test_(\w+)\.py": r"python_frameworks_\1",
 }
 # Some tests run the recipes of their manual, which must keep working too.
-OLD_PARTS = ("docs", "test", "bindings/node/test", "bindings/python/test", "pyproject.toml")
+OLD_PARTS = (
+    "docs",
+    "test",
+    "bindings/node/test",
+    "bindings/python/README.md",
+    "bindings/python/test",
+    "pyproject.toml",
+)
 # What the tests find by its path: parts of the product, and installed tools.
 NEW_PARTS = (
     "bindings/node/index.d.ts",
