@@ -1,7 +1,7 @@
 /* time-limit.js - emits the event "lockExpired" when a lock has been held for maximumDurationMs. The option and the
  * event's fields are those of @tora-dev/dynamodb-lock-client 0.7.13 (its README, "client.acquireLock").
  *
- * This file does not stop the heartbeats. Whoever sends them treats the option as maxHoldMs. */
+ * This file does not stop the heartbeats. The code that sends them treats the option as maxHoldMs. */
 "use strict";
 
 const { TIMER_MS_MAX } = require("./async.js");
