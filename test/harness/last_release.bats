@@ -10,7 +10,7 @@ setup() {
     ln -s "$ROOT/build/venv" build/
     cp "$ROOT/test/last_release/suite.py" test/last_release/
     cp "$ROOT"/test/support/{environment,run_suite}.sh test/support/
-    touch docs/README.md pyproject.toml test/last_release/may_fail
+    touch {docs,bindings/python}/README.md pyproject.toml test/last_release/may_fail
     echo 'NUMBER = 1' >bindings/python/ddblock.py
     echo 'NUMBER = 2' >build/bindings/python/ddblock.py
     echo 'module.exports = 2' >build/bindings/node/index.js
