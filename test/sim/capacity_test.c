@@ -121,13 +121,14 @@ struct units {
 
 /* A holder and a waiter. Settings that are 0 keep their defaults. */
 struct scene {
-    const char *row; /* how the row's first cell begins */
+    const char *row;  /* how the row's first cell begins */
+    const char *slot; /* the only slot that the holder has; NULL: the whole lock */
     int64_t lease_ms;
     int64_t poll_ms;
     uint32_t limit;
     bool fail_closed;
     bool fair;
-    bool exclusive; /* the waiter is a writer, and the holder has slot 2 */
+    bool exclusive; /* the waiter is a writer */
     bool also;      /* the waiter first takes another lock */
     bool retries;
     bool pauses;        /* the waiter has the client of `ddblock pause` */
@@ -163,13 +164,13 @@ static ddblock_client *open_client(const struct scene *scene, ddblock_store *sto
 
 static ddblock_lock *hold(const struct scene *scene, ddblock_client *client)
 {
-    ddblock_id id = ddblock_id_string(scene->exclusive ? "busy/2" : "busy");
+    ddblock_id id = ddblock_id_string(scene->slot != NULL ? scene->slot : "busy");
     ddblock_acquire_options options;
     ddblock_lock *lock = NULL;
 
     ddblock_acquire_options_init(&options);
     options.wait_ms = 0;
-    if (scene->limit > 0 && !scene->exclusive) {
+    if (scene->limit > 0 && scene->slot == NULL) {
         options.limit = scene->limit;
         options.exclusive = 1;
     }
@@ -345,7 +346,8 @@ TEST(each_kind_of_waiter_costs_what_the_page_says)
         {"`--limit 8`", .limit = 8},
         {"`--limit 50`", .limit = 50},
         {"`--limit 8 --poll 2s`", .limit = 8, .poll_ms = 2000},
-        {"`--limit 8 --exclusive`", .limit = 8, .exclusive = true},
+        {"`--limit 8 --exclusive`, holding no", .limit = 8, .exclusive = true},
+        {"`--limit 8 --exclusive`, already", .slot = "busy/2", .limit = 8, .exclusive = true},
         {"`--also`", .also = true},
         {"`--fail-closed`", .fail_closed = true},
         {"a loop that tries", .tries_once = true},
