@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "store/dynamodb/advice.h"
+#include "store/dynamodb/table_advice.h"
 #include "wire/json_text.h"
 
 static const struct dynamodb_table table = {

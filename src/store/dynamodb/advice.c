@@ -1,10 +1,9 @@
-/* advice.c - explains DynamoDB's errors and the state of a table to people.
+/* advice.c - explains DynamoDB's errors to people.
  *
  * Where this file matches the text of AWS's messages, it only chooses words. The matches that
  * decide a status or a retry are in fault.c. */
 #include "store/dynamodb/advice.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "aws/denial.h"
@@ -13,7 +12,6 @@
 #include "base/text.h"
 #include "conventions/option_names.h"
 #include "store/dynamodb/fault.h"
-#include "store/dynamodb/request.h"
 #include "wire/arn.h"
 
 /* ------------------------------------------------------------------ a missing table */
@@ -409,112 +407,4 @@ ddblock_status dynamodb_explain_doubt(ddblock_status status, int http_status,
     text_escape(words, sizeof(words), bytes_from_string(reply->message));
     return status_set(error, status, "DynamoDB returned HTTP %d (%s) for %s%s%s", http_status, code,
                       operation, words[0] != '\0' ? ": " : "", words);
-}
-
-/* ------------------------------------------------------------------ a table's description */
-
-/* Enough for a key's name of 64 bytes with its type, and the words before it. */
-enum { KEY_TEXT_SIZE = 96 };
-
-/* Returns `before` followed by a key, such as "id" (S), or `missing` if the key has no name. A type
- * of 0 is left out. */
-static const char *key_text(char target[KEY_TEXT_SIZE], const char *before, const char *name,
-                            char type, const char *missing)
-{
-    char escaped[64];
-    size_t used = text_append(target, KEY_TEXT_SIZE, 0, "%s\"%s\"", before,
-                              text_escape(escaped, sizeof(escaped), bytes_from_string(name)));
-
-    if (type != 0) {
-        (void)text_append(target, KEY_TEXT_SIZE, used, " (%c)", type);
-    }
-    return name[0] != '\0' ? target : missing;
-}
-
-ddblock_status dynamodb_explain_keys(const struct dynamodb_table *table,
-                                     const struct table_description *description,
-                                     char partition_type, char sort_type, ddblock_error *error)
-{
-    char keys[4][KEY_TEXT_SIZE];
-    char sort_option[2 * KEY_TEXT_SIZE] = "";
-    const char *value = wording_entry(WORDING_KEY_SYNTAX);
-    bool names_sort_key = description->sort.name[0] != '\0' || dynamodb_table_has_sort_key(table);
-    bool same_names = strcmp(description->partition.name, table->partition_key) == 0 &&
-                      strcmp(description->sort.name, table->sort_key) == 0;
-
-    if (names_sort_key) {
-        (void)snprintf(sort_option, sizeof(sort_option), " and %s is %s", option_name("sort_key"),
-                       key_text(keys[0], "", table->sort_key, sort_type, "not set"));
-    }
-    return status_set(
-        error, DDBLOCK_WRONG_SCHEMA,
-        "table \"%s\" has %s%s, but %s is %s%s: %s (%s%s, %s%s), or use another table", table->name,
-        key_text(keys[1], "the partition key ", description->partition.name,
-                 description->partition.type, "no partition key"),
-        key_text(keys[2], " and the sort key ", description->sort.name, description->sort.type,
-                 names_sort_key ? " and no sort key" : ""),
-        option_name("partition_key"),
-        key_text(keys[3], "", table->partition_key, partition_type, "not set"), sort_option,
-        same_names ? "give the lock a name of the table's type, where S is a string and N a number"
-                   : "specify the table's keys",
-        option_name("partition_key"), value, option_name("sort_key"), value);
-}
-
-/* The API reference (TableDescription, TableStatus) says what each status of a table means. */
-ddblock_status dynamodb_explain_status(const struct dynamodb_table *table,
-                                       const struct table_description *description,
-                                       ddblock_error *error)
-{
-    static const struct {
-        const char *name;
-        ddblock_status status;
-        const char *meaning;
-    } states[] = {
-        {"ACTIVE", DDBLOCK_OK, NULL},
-        {"UPDATING", DDBLOCK_OK, NULL},
-        {"CREATING", DDBLOCK_UNAVAILABLE, "is being created: it can be used in a moment"},
-        {"DELETING", DDBLOCK_NO_TABLE, "is being deleted"},
-        {"INACCESSIBLE_ENCRYPTION_CREDENTIALS", DDBLOCK_DENIED,
-         "cannot be read without its KMS key: let DynamoDB use the key again. After seven days "
-         "without it the table is archived"},
-        /* Developer Guide, "DynamoDB global tables security". */
-        {"REPLICATION_NOT_AUTHORIZED", DDBLOCK_DENIED,
-         "is a replica whose replication has stopped, since a policy denies it to DynamoDB: allow "
-         "it again, or use a table in one region"},
-        {"ARCHIVING", DDBLOCK_NO_TABLE,
-         "is being archived, since its KMS key was missing for seven days: use another table"},
-        {"ARCHIVED", DDBLOCK_NO_TABLE,
-         "was archived, since its KMS key was missing for seven days: use another table"},
-    };
-    char escaped[64];
-
-    for (size_t i = 0; i < ARRAY_SIZE(states); i++) {
-        if (strcmp(description->status, states[i].name) == 0) {
-            return states[i].status == DDBLOCK_OK
-                       ? DDBLOCK_OK
-                       : status_set(error, states[i].status, "table \"%s\" %s", table->name,
-                                    states[i].meaning);
-        }
-    }
-    return status_set(
-        error, DDBLOCK_UNAVAILABLE, "table \"%s\" is %s, not ACTIVE", table->name,
-        text_escape(escaped, sizeof(escaped), bytes_from_string(description->status)));
-}
-
-void dynamodb_explain_failure(const struct dynamodb_table *table,
-                              const struct table_description *description,
-                              const struct submission *submission, ddblock_error *error)
-{
-    char partition_type = 0;
-    char sort_type = 0;
-
-    if (error->status == DDBLOCK_WRONG_SCHEMA && table_description_has_keys(description)) {
-        dynamodb_request_key_types(submission, &partition_type, &sort_type);
-        (void)dynamodb_explain_keys(table, description, partition_type, sort_type, error);
-    } else if (dynamodb_explain_status(table, description, error) == DDBLOCK_OK) {
-        /* DynamoDB did not find the table, although it exists. */
-        (void)status_set(error, DDBLOCK_UNAVAILABLE,
-                         "table \"%s\" was created a moment ago, and can be used soon",
-                         table->name);
-    }
 }

@@ -1,4 +1,4 @@
-/* advice.h - explains DynamoDB's errors and the state of a table to people. */
+/* advice.h - explains DynamoDB's errors to people. */
 #ifndef STORE_DYNAMODB_ADVICE_H
 #define STORE_DYNAMODB_ADVICE_H
 
@@ -6,7 +6,6 @@
 #include "store/dynamodb/options.h"
 #include "store/store.h"
 #include "wire/dynamodb_reply.h"
-#include "wire/table_description.h"
 
 /* The operation, the table, and the identity that sent the request. */
 struct dynamodb_scene {
@@ -30,23 +29,5 @@ ddblock_status dynamodb_explain_fault(const struct dynamodb_reply *reply,
 ddblock_status dynamodb_explain_doubt(ddblock_status status, int http_status,
                                       const struct dynamodb_reply *reply, const char *operation,
                                       ddblock_error *error);
-
-/* Explains that the table's keys differ from those in the options. The types are those of a lock's
- * id, or 0 if unknown. Returns DDBLOCK_WRONG_SCHEMA. */
-ddblock_status dynamodb_explain_keys(const struct dynamodb_table *table,
-                                     const struct table_description *description,
-                                     char partition_type, char sort_type, ddblock_error *error);
-
-/* Checks whether the table can be used. Returns DDBLOCK_OK; DDBLOCK_UNAVAILABLE while it is being
- * created; DDBLOCK_DENIED without its KMS key; DDBLOCK_NO_TABLE if it is gone for good. */
-ddblock_status dynamodb_explain_status(const struct dynamodb_table *table,
-                                       const struct table_description *description,
-                                       ddblock_error *error);
-
-/* Makes the error more specific, using the table's description. On entry, error is the
- * DDBLOCK_WRONG_SCHEMA or DDBLOCK_NO_TABLE with which this request failed. */
-void dynamodb_explain_failure(const struct dynamodb_table *table,
-                              const struct table_description *description,
-                              const struct submission *submission, ddblock_error *error);
 
 #endif
