@@ -59,6 +59,17 @@ write_slow() {
     block docs/c.md 'cc threads.c' | does_what_it_shows
 }
 
+@test "a leader that finishes its work fails if it has lost the lock" {
+    use_own_account
+    "$DDBLOCK" table create locks
+    sed 's/nanosleep.*/return system(getenv("WORK")) == 0 ? FINISHED : FAILED;/
+         /<stdio.h>/a #include <stdlib.h>' "$ROOT/examples/leader.c" >leader.c
+    compile leader
+    WORK=true run -0 ./leader locks here
+    WORK="$DDBLOCK break --yes --table locks leader && touch broken" run -1 ./leader locks here
+    [ -e broken ]
+}
+
 @test "the first program can wait forever" {
     sed -i 's/open_dynamodb/open_file/; /WAIT_MS/s/15000/DDBLOCK_FOREVER/' first_lock.c
     grep 'WAIT_MS *DDBLOCK_FOREVER' first_lock.c
