@@ -1,6 +1,7 @@
 /* main.c - one of a changing set of workers that share shards evenly: shards TABLE SHARDS LEASE_MS
  *
- *  1. A worker waits for a heartbeat, and becomes a member by taking a slot of the lock "workers".
+ *  1. A worker waits for a third of the lease, and becomes a member by taking a slot of the lock
+ *     "workers".
  *  2. All members read all slots, and compute the same plan. It gives each its share of the shards.
  *  3. Each claims its share by writing it into its slot, so the next plan can leave it there.
  *  4. Each asks for the locks of its share, "shard-0", "shard-1", …, and works under them.
@@ -58,7 +59,7 @@ static bool run(void)
     return true;
 }
 
-/* Waits for a heartbeat, which is a third of the lease. A dead member's slot is dealt a share until
+/* Waits for a heartbeat period, a third of the lease. A dead member's slot is dealt a share until
  * it is freed, so a worker that keeps crashing as it starts must not become a member. Returns false
  * if a signal ends the wait. */
 static bool wait_to_join(int lease_ms)

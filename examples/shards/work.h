@@ -8,8 +8,8 @@
 enum { WORK_STEP_MS = 500 };
 
 enum work_result {
-    WORK_MORE,   /* There is more to do at once. */
     WORK_IDLE,   /* There is nothing to do for now. */
+    WORK_MORE,   /* There is more to do at once. */
     WORK_FAILED, /* This worker cannot go on. It releases all its shards, and exits with 1. */
 };
 
