@@ -114,8 +114,8 @@ void contender_ask(const struct contender *contender, enum contender_action acti
 {
     char byte = (char)action;
 
-    (void)send(contender->socket, &byte, 1,
-               MSG_NOSIGNAL); /* contender_await_result notices a failure */
+    /* contender_await_result notices a failure. */
+    (void)send(contender->socket, &byte, 1, MSG_NOSIGNAL);
 }
 
 ddblock_status contender_await_result(const struct contender *contender, uint64_t *ret_token,

@@ -36,7 +36,8 @@ typedef struct ddblock_credentials {
  * The strings in ret_credentials still belong to the program and must stay unchanged until the next
  * call or until the store is closed. The library copies them, and wipes its copies. On failure the
  * function returns DDBLOCK_NO_CREDENTIALS, or DDBLOCK_UNAVAILABLE if a later call may succeed, and
- * writes a message without secrets into `error->message`. It must not open or close a store. */
+ * writes a message without secrets into `error->message`. An acquisition treats DDBLOCK_UNAVAILABLE
+ * like an outage of the table. The function must not open or close a store. */
 typedef ddblock_status (*ddblock_credentials_function)(void *user,
                                                        ddblock_credentials *ret_credentials,
                                                        ddblock_error *error);

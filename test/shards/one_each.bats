@@ -12,7 +12,6 @@ load ../docs/helpers
 #include <stdbool.h>
 #include <stdio.h>
 
-enum { WORK_STEP_MS = 1000 };
 static bool work_step(uint32_t shard, uint64_t token);
 #include "manual.c"
 
