@@ -8,6 +8,7 @@ import resource
 import statistics
 import subprocess
 import sys
+from decimal import Decimal
 
 import ddblock
 
@@ -57,6 +58,11 @@ def measure(opening: str, lock: str) -> tuple[float, float]:
     return cycle * 1000, (cpu_of_children() - before) * 1000
 
 
+def rounded(value: float) -> str:
+    """Two significant digits, as in the other sections, and no exponent."""
+    return format(Decimal(f"{value:.1e}"), ",f")
+
+
 def main() -> None:
     os.environ["AWS_ENDPOINT_URL_DYNAMODB"] = os.environ["DDBLOCK_TEST_DYNAMODB_ENDPOINT"]
     os.environ["AWS_DEFAULT_REGION"] = os.environ["AWS_REGION"]  # the only one that boto3 reads
@@ -66,7 +72,7 @@ def main() -> None:
     print("| CPU time |", " | ".join(CLIENTS), "| ratio |\n| --- | --- | --- | --- |")
     for index, what in enumerate(("to acquire and release", "of a new process that does so once")):
         ours, theirs = (statistics.median(r[client][index] for r in rounds) for client in (0, 1))
-        print(f"| {what} | {ours:.3g} ms | {theirs:.3g} ms | 1 : {theirs / ours:.1f} |")
+        print(f"| {what} | {rounded(ours)} ms | {rounded(theirs)} ms | 1 : {theirs / ours:.1f} |")
 
 
 if __name__ == "__main__":
