@@ -12,8 +12,10 @@ setup() {
 
 teardown() {
     end_holder
-    [ ${#others[@]} -eq 0 ] || kill "${others[@]}" 2>/dev/null || true
+    # SIGCONT comes first. During an exit, it would discard the SIGSTOP of LeakSanitizer's PTRACE_ATTACH (ptrace(2)), and
+    # the process would spin forever.
     [ ${#others[@]} -eq 0 ] || kill -CONT "${others[@]}" 2>/dev/null || true
+    [ ${#others[@]} -eq 0 ] || kill "${others[@]}" 2>/dev/null || true
 }
 
 pause_and_resume() {
