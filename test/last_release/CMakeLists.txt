@@ -1,5 +1,5 @@
 # A test for each suite of the last release, such as last_release_cli_run. See suite.py.
-set(last_release 92a35673) # 0.9.0
+set(last_release 2e458da7) # 0.10.0
 
 set(suite python3 ${CMAKE_CURRENT_SOURCE_DIR}/suite.py ${last_release})
 execute_process(COMMAND ${suite} OUTPUT_VARIABLE names ERROR_QUIET)
