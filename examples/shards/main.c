@@ -9,7 +9,7 @@
  * Only a shard's lock permits work. So while two workers have different plans, a shard may have to
  * wait, but they never both work on it.
  *
- * Read `run` first, and put your work into work.c. See "Shards" in docs/sharing.md. */
+ * Read `run` first, and put your work into work.c. See README.md. */
 #define _POSIX_C_SOURCE 200809L
 
 #include <ddblock/ddblock.h>

@@ -15,8 +15,7 @@ setup() {
     need_release_build
     without_configuration
     unset "${!AWS_ENDPOINT@}" AWS_REGION
-    block docs/c.md 'threads.c - ' c >threads.c
-    cp "$ROOT"/examples/{first_lock,table}.c .
+    cp "$ROOT"/examples/{first_lock,table,threads}.c . .
     pids=()
 }
 
@@ -104,9 +103,9 @@ write_slow() {
     ./first_lock | grep 'step 3, token 1'
 }
 
-# Writes two forms of the first program that get a signal ten times a second: plain.c, and stoppable.c with the guide's wait.
+# Writes two forms of the first program that get a signal ten times a second: plain.c, and stoppable.c with the wait of embedding.md.
 write_waiters() {
-    { echo '#include <ddblock/ddblock.h>' && block docs/c.md acquire_unless_stopping c; } >stopping.h
+    { echo '#include <ddblock/ddblock.h>' && block docs/embedding.md acquire_unless_stopping c; } >stopping.h
     cat >>stopping.h <<'C'
 #include <unistd.h>
 static void stop(int number) { stopping = number; }
@@ -127,7 +126,7 @@ C
     sed 's/ddblock_acquire_named/acquire_stoppable/' plain.c >stoppable.c
 }
 
-@test "step 3: a caught signal ends the guide's wait, but not ddblock_acquire_named" {
+@test "embedding.md: a caught signal ends the page's wait, but not ddblock_acquire_named" {
     local name
     write_waiters
     write_slow
@@ -142,7 +141,7 @@ C
     wait "${pids[1]}"
 }
 
-@test "step 3: the guide's wait ends in time even if the table is silent" {
+@test "embedding.md: the page's wait ends in time even if the table is silent" {
     write_waiters
     sed -i 's/open_file/open_dynamodb/; s/ualarm([^)]*)/alarm(2)/' stoppable.c
     compile stoppable
@@ -165,8 +164,8 @@ C
     wait_until grep '^ddblock: .*released by somebody else' slow.log
 }
 
-@test "the guide has the layout of an error for other languages" {
-    grep -Pzq 'pass NULL, or 512 bytes in which the\smessage begins at offset 4' "$ROOT/docs/c.md"
+@test "go-and-java.md has the layout of an error for other languages" {
+    grep -Pzq 'pass NULL, or 512 bytes in which the\smessage begins at offset 4' "$ROOT/docs/go-and-java.md"
     printf '%s\n' '#include <ddblock/ddblock.h>' \
         'int main(void) { return sizeof(ddblock_error) != 512 || offsetof(ddblock_error, message) != 4; }' >layout.c
     compile layout

@@ -48,7 +48,7 @@ on_three_servers() {
 }
 
 moved() {
-    block docs/jobs.md pipefail crontab | grep -e "$1"
+    block docs/crontab.md pipefail crontab | grep -e "$1"
 }
 
 # results: prints and removes what the jobs have written.
@@ -70,7 +70,7 @@ results() {
 @test "the moved lines do on three servers what the old ones did on one" {
     local job
     for job in export dump tidy sync; do
-        as_cron "$(block docs/jobs.md flock crontab | grep "$job")" || [ "$job" = tidy ] # cron ignores grep's 1
+        as_cron "$(block docs/crontab.md flock crontab | grep "$job")" || [ "$job" = tidy ] # cron ignores grep's 1
     done
     results >before
     for job in export dump tidy sync; do
@@ -99,7 +99,7 @@ results() {
 @test "the trial by hand needs only the user's home, and the alarm's line is silent while all is well" {
     mkdir .aws
     (umask 077 && printf '[default]\naws_access_key_id = %s\naws_secret_access_key = made-up\n' "$AWS_ACCESS_KEY_ID" >.aws/credentials)
-    run -0 sh -c "$(block docs/jobs.md 'env -i' sh |
+    run -0 sh -c "$(block docs/crontab.md 'env -i' sh |
         sed "s#/usr/local/#AWS_EC2_METADATA_DISABLED=true AWS_ENDPOINT_URL=$AWS_ENDPOINT_URL_DYNAMODB $PWD/#")"
     [ "$output" = 'It works.' ]
     as_cron "$(moved tidy)"

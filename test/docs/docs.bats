@@ -21,7 +21,7 @@ setup() {
 
 @test "table.md: the commands print what it shows" {
     use_own_account
-    sessions docs/table.md | grep -v 'template iam' | does_what_it_shows
+    sessions docs/table.md | does_what_it_shows
     run -78 ddblock table create locks
     [[ $output == *'table "locks" exists already'* ]]
 }
@@ -87,7 +87,7 @@ measured() {
     use_own_account
     block README.md 'ddblock_acquire' c >program.c
     ln -s "$ROOT/build" build
-    block docs/install.md '-Lbuild' >commands
+    block docs/packaging.md '-Lbuild' >commands
     sed 's/ cc / g++ -std=c++17 /' commands >>commands.cc
     [ "$(cat commands commands.cc | grep -c '^\$ ')" -eq 4 ]
     ddblock table create locks
@@ -165,7 +165,7 @@ measured() {
 @test "migrating-from-node.md: the program and the command, one after the other on one lock" {
     use_own_account
     ddblock table create --partition-key mylocks locks
-    block docs/migrating-from-node.md acquireLock javascript >theirs.js
+    cp "$ROOT/examples/npm_program.js" theirs.js
     echo 'require("aws-sdk").config.update({ dynamodb: {
         endpoint: process.env.AWS_ENDPOINT_URL_DYNAMODB } });' >here.js
     run -0 --separate-stderr env NODE_PATH="$ROOT/test/npm/node_modules" node -r ./here.js theirs.js

@@ -79,7 +79,7 @@ screen_is_as_shown() {
 
 @test "the tool is replaced while it runs" {
     local command
-    command=$(shown | sed -n "s#^. \(install .* \)ddblock /usr/local/#\1'$DDBLOCK' #p")
+    command=$(block docs/upgrading.md install | sed -n "s#^. \(install .* \)ddblock /usr/local/#\1'$DDBLOCK' #p")
     ddblock run --file locks backup -- sh -c "$command && exec bin/ddblock --version"
 }
 

@@ -47,7 +47,7 @@ PYTHON
 
 @test "the examples recover after a crash" {
     local name pid
-    block docs/c.md 'threads.c - ' c | compile cc threads.c
+    compile cc threads.c <"$ROOT/examples/threads.c"
     compile cc table.c <"$ROOT/examples/table.c"
     compile cc first_lock.c <"$ROOT/examples/first_lock.c"
     compile c++ first_lock_cpp.cpp <"$ROOT/examples/first_lock.cpp"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# hosts.bats - a program that is built or started in an unusual way gets a lock or a true message, as docs/embedding.md says.
+# hosts.bats - a program that is built or started in an unusual way gets a lock or a true message, as docs/limits.md says.
 
 load ../aws/front
 

@@ -60,9 +60,9 @@ runs() {
     ./first_lock "$@" | grep "step 3, token 2"
 }
 
-# documented BEGINNING: the code in the text of docs/install.md that begins so.
+# documented BEGINNING: the code in the text of docs/install.md or packaging.md that begins so.
 documented() {
-    grep -oE '`[^`]+`' "$ROOT/docs/install.md" | tr -d '`' | grep -F "$1" | head -n 1
+    grep -ohE '`[^`]+`' "$ROOT"/docs/{install,packaging}.md | tr -d '`' | grep -F "$1" | head -n 1
 }
 
 @test "the tool runs the first command of install.md" {
@@ -195,9 +195,9 @@ CMAKE
     runs
 }
 
-# cmake_recipe PATTERN: the block of docs/install.md that begins so.
+# cmake_recipe PATTERN: the block of docs/packaging.md that begins so.
 cmake_recipe() {
-    sed -n "/^$1/,/^\`/{/^\`/d;p}" "$ROOT/docs/install.md"
+    sed -n "/^$1/,/^\`/{/^\`/d;p}" "$ROOT/docs/packaging.md"
 }
 
 # It only configures the project, since the next test builds the same targets.

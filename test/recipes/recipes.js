@@ -137,8 +137,8 @@ const LIBRARY_RECIPES = {
         diesOfSigterm: true
     },
     "node-from-npm": {
-        build: () => node(edit(block("docs/migrating-from-node.md", "acquireLock"),
-            ["dynamodb-lock-client", "ddblock"], ["mylocks", "id"], [/\S+throwIfAborted\(\)/, "await work(() => $&)"],
+        build: () => node(edit(read("examples/npm_program.js"),
+            [/(?<=")dynamodb-lock-client/, "ddblock"], ["mylocks", "id"], [/\S+throwIfAborted\(\)/, "await work(() => $&)"],
             ["region:", "endpoint: process.env.AWS_ENDPOINT_URL_DYNAMODB, $&"])),
         diesOfSigterm: true, isStartedAgain: true
     },

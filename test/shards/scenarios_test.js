@@ -1,5 +1,5 @@
 /* scenarios_test.js - examples/shards while workers come, go and fail. The bounds suit a busy machine. The times
- * and requests that it prints are those of "Shards" in docs/sharing.md. */
+ * and requests that it prints are those of examples/shards/README.md. */
 "use strict";
 
 const assert = require("assert");
