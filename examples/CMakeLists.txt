@@ -17,18 +17,18 @@ if(CMAKE_CXX_COMPILER)
     target_link_libraries(example_first_lock_cpp PRIVATE ddblock_static)
 endif()
 if(DDBLOCK_TESTS)
-    add_test(NAME example_first_lock_in_file
-             COMMAND sh -c "rm -f locks locks-* && \"$1\" && \"$1\"" sh $<TARGET_FILE:example_first_lock_in_file>)
+    new_test(example_first_lock_in_file
+             sh -c "rm -f locks locks-* && \"$1\" && \"$1\"" sh $<TARGET_FILE:example_first_lock_in_file>)
     set_tests_properties(example_first_lock_in_file PROPERTIES PASS_REGULAR_EXPRESSION "step 3, token 2")
     if(TARGET example_first_lock_cpp)
-        add_test(NAME example_first_lock_cpp
-                 COMMAND sh -c "rm -f first_lock_cpp.db* && \"$1\" first_lock_cpp.db deploy && \"$1\" first_lock_cpp.db deploy"
-                         sh $<TARGET_FILE:example_first_lock_cpp>)
+        new_test(example_first_lock_cpp
+                 sh -c "rm -f first_lock_cpp.db* && \"$1\" first_lock_cpp.db deploy && \"$1\" first_lock_cpp.db deploy"
+                 sh $<TARGET_FILE:example_first_lock_cpp>)
         set_tests_properties(example_first_lock_cpp PROPERTIES PASS_REGULAR_EXPRESSION "step 3, token 2")
     endif()
-    add_test(NAME example_snippets
-             COMMAND ${PROJECT_SOURCE_DIR}/test/docs/snippets.sh
-                     ${PROJECT_SOURCE_DIR}/docs/embedding.md ${PROJECT_SOURCE_DIR}/include)
+    new_test(example_snippets
+             ${PROJECT_SOURCE_DIR}/test/docs/snippets.sh
+             ${PROJECT_SOURCE_DIR}/docs/embedding.md ${PROJECT_SOURCE_DIR}/include)
 endif()
 
 # Workers that share shards. test/shards links the same objects with another work.c.
@@ -58,7 +58,7 @@ function(add_loop name)
     add_executable(example_${name} ${sources})
     target_link_libraries(example_${name} PRIVATE ddblock_static ${ARGN})
     if(DDBLOCK_TESTS)
-        add_test(NAME example_${name} COMMAND ${PROJECT_SOURCE_DIR}/test/support/keep_files.sh
+        new_test(example_${name} ${PROJECT_SOURCE_DIR}/test/support/keep_files.sh
                  ${PROJECT_SOURCE_DIR}/test/support/run_suite.sh ${CMAKE_CURRENT_SOURCE_DIR}/loops/loops.bats)
         set_tests_properties(example_${name} PROPERTIES
             ENVIRONMENT "EXAMPLE=$<TARGET_FILE:example_${name}>;DDBLOCK=$<TARGET_FILE:ddblock_cli>")

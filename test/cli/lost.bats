@@ -150,6 +150,8 @@ sleep_while_writing() {
     wait_until is_stopped "$(cat job)"
     touch end
     wait_until grep -q '^State:.S' "/proc/$(cat job)/status"
+    kill "$(cat job)"
+    expect_end 0 "$holder_pid"
 }
 
 # As under sudo, a process of another user ends only when its parent is gone.

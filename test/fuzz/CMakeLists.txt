@@ -21,12 +21,12 @@ foreach(target ${targets})
         target_link_options(${name} PRIVATE -fsanitize=fuzzer)
         # New inputs go into the first directory, and not into the source.
         file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/found/${name})
-        add_test(NAME fuzz_${name}
-                 COMMAND ${name} -max_total_time=10 -max_len=4096 -timeout=10
-                         ${CMAKE_CURRENT_BINARY_DIR}/found/${name} ${corpus})
+        new_test(fuzz_${name}
+                 ${name} -max_total_time=10 -max_len=4096 -timeout=10
+                 ${CMAKE_CURRENT_BINARY_DIR}/found/${name} ${corpus})
     else()
         target_sources(${name} PRIVATE corpus_main.c)
-        add_test(NAME fuzz_${name} COMMAND ${name} ${corpus})
+        new_test(fuzz_${name} ${name} ${corpus})
     endif()
     set_tests_properties(fuzz_${name} PROPERTIES LABELS "fuzz;offline")
 endforeach()

@@ -56,6 +56,11 @@ is_final_only_in_ci() {
     is_final_only_in_ci
 }
 
+@test "a process that is left behind counts as a hang" {
+    with_tests untidy "! mkdir ran || '$BUILD/test/reaper' sh -c 'sleep 987 &'"
+    is_final_only_in_ci
+}
+
 @test "a timeout counts as a hang, and another failure does not" {
     with_tests stuck '! mkdir ran || exec sleep 987'
     echo 'set_tests_properties(stuck PROPERTIES TIMEOUT 3)' >>b/CTestTestfile.cmake

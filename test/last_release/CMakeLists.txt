@@ -8,8 +8,8 @@ if(NOT names)
     set(names suites) # one test, which says why there are none
 endif()
 foreach(name ${names})
-    add_test(NAME last_release_${name}
-             COMMAND ${PROJECT_SOURCE_DIR}/test/support/keep_files.sh ${suite} ${PROJECT_BINARY_DIR} ${name})
+    new_test(last_release_${name}
+             ${PROJECT_SOURCE_DIR}/test/support/keep_files.sh ${suite} ${PROJECT_BINARY_DIR} ${name})
     set_tests_properties(last_release_${name} PROPERTIES LABELS "last_release;long" SKIP_RETURN_CODE 77)
 endforeach()
 apply_test_durations()

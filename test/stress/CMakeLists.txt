@@ -2,7 +2,7 @@
 add_executable(stress actions.c faults.c main.c process.c referee.c)
 target_link_libraries(stress PRIVATE test_support)
 foreach(store file table)
-    add_test(NAME stress_${store} COMMAND stress ${store})
+    new_test(stress_${store} stress ${store})
     set_tests_properties(stress_${store} PROPERTIES SKIP_RETURN_CODE 77)
 endforeach()
 apply_test_durations()

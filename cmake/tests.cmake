@@ -1,6 +1,20 @@
 set(DDBLOCK_TEST_SLOWDOWN 1 CACHE STRING "How many times longer than usual the tests may take")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/test/durations)
 
+# new_test(NAME PROGRAM ARGUMENT…): adds a test that fails if it leaves a process behind.
+function(new_test name program)
+    if(DDBLOCK_TESTS AND NOT CMAKE_CROSSCOMPILING) # an emulator would start only the reaper
+        if(TARGET ${program})
+            add_dependencies(${program} reaper)
+            set(program $<TARGET_FILE:${program}>)
+        endif()
+        list(PREPEND program reaper)
+    endif()
+    add_test(NAME ${name} COMMAND ${program} ${ARGN})
+    # ctest ignores the exit status of a test that has a PASS_REGULAR_EXPRESSION.
+    set_property(TEST ${name} PROPERTY FAIL_REGULAR_EXPRESSION "\nLEFT BEHIND: ")
+endfunction()
+
 # Gives each test of the calling directory its limits, its place in the order and, if it has one,
 # the label "long", all from test/durations.
 function(apply_test_durations)
