@@ -51,6 +51,7 @@ JS
 @test "Bun: a lock through the SDK, and otherwise an exception" {
     [ "$(uname -m)" = x86_64 ] || skip "the pinned Bun is for x86-64"
     program_with_sdk
+    use_npm_registry
     npm install --prefix bun --no-audit --no-fund --ignore-scripts @oven/bun-linux-x64-baseline@1.4.5
     local bun=(env DO_NOT_TRACK=1 bun/node_modules/@oven/bun-linux-x64-baseline/bin/bun --no-install)
     run -0 "${bun[@]}" program.js
@@ -62,6 +63,7 @@ JS
 @test "Deno: a lock through the SDK" {
     [ "$(uname -m)" = x86_64 ] || skip "the pinned Deno is for x86-64"
     program_with_sdk
+    use_npm_registry
     npm install --prefix deno --no-audit --no-fund --ignore-scripts @deno/linux-x64-glibc@2.9.6
     chmod +x deno/node_modules/@deno/linux-x64-glibc/deno
     echo '{"type": "commonjs"}' >package.json

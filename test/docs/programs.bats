@@ -131,6 +131,7 @@ JS
 }
 
 @test "table.md: CDK makes the table and the policy of the tool's templates" {
+    use_npm_registry
     npm install --prefix . --no-audit --no-fund --ignore-scripts aws-cdk-lib@2.200.0 constructs@10.4.2
     cat >stack.js <<JS
 const assert = require("assert");

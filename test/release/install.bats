@@ -4,6 +4,7 @@
 load ../cli/helpers
 
 setup() {
+    use_npm_registry
     [ -x "$ROOT/dist/ddblock-linux-$(uname -m)" ] || skip 'scripts/release has built nothing'
     cd "$BATS_TEST_TMPDIR" || exit
     ln -s "$ROOT" ddblock

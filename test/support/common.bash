@@ -28,6 +28,11 @@ use_home() {
     unset AWS_CONFIG_FILE AWS_SHARED_CREDENTIALS_FILE XDG_STATE_HOME
 }
 
+# For a case in which npm downloads. It gets back the certificates that the developer's network may need.
+use_npm_registry() {
+    [ -z "${DDBLOCK_TEST_REGISTRY_CA-}" ] || export NODE_EXTRA_CA_CERTS=$DDBLOCK_TEST_REGISTRY_CA
+}
+
 need_emulator() {
     [ -n "${DDBLOCK_TEST_DYNAMODB_ENDPOINT:-}" ] || skip 'there is no emulator: see test/support/emulators.js'
 }

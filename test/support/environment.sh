@@ -15,6 +15,10 @@ for variable in "${!DDBLOCK_@}"; do
 done
 unset variable "${!AWS_@}" {http,https,all,no}_proxy {HTTP,HTTPS,ALL,NO}_PROXY CURL_CA_BUNDLE SSL_CERT_{FILE,DIR}
 
+# With these, each start of Node.js would parse a bundle of certificates, and each start of Python compile its imports.
+export DDBLOCK_TEST_REGISTRY_CA=${DDBLOCK_TEST_REGISTRY_CA-${NODE_EXTRA_CA_CERTS-}} # see use_npm_registry in common.bash
+unset NODE_EXTRA_CA_CERTS PYTHONDONTWRITEBYTECODE
+
 export DDBLOCK_CONFIG=/dev/null AWS_CONFIG_FILE=/dev/null AWS_SHARED_CREDENTIALS_FILE=/dev/null
 export XDG_STATE_HOME=${DDBLOCK_TEST_LOGS:-$(realpath "${BASH_SOURCE[0]%/*}/../..")/build/log}/state
 export AWS_EC2_METADATA_DISABLED=true
