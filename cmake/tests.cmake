@@ -1,5 +1,7 @@
 set(DDBLOCK_TEST_SLOWDOWN 1 CACHE STRING "How many times longer than usual the tests may take")
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/test/durations)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/test/durations
+                                                               ${PROJECT_SOURCE_DIR}/test/basic)
+add_custom_target(basic_tests) # the programs among the tests that test/basic lists
 
 # new_test(NAME PROGRAM ARGUMENT…): adds a test that fails if it leaves a process behind.
 function(new_test name program)
@@ -15,9 +17,28 @@ function(new_test name program)
     set_property(TEST ${name} PROPERTY FAIL_REGULAR_EXPRESSION "\nLEFT BEHIND: ")
 endfunction()
 
-# Gives each test of the calling directory its limits, its place in the order and, if it has one,
-# the label "long", all from test/durations.
-function(apply_test_durations)
+# Gives the test the label "basic" if test/basic lists it.
+function(label_if_basic test)
+    file(STRINGS ${PROJECT_SOURCE_DIR}/test/basic patterns REGEX "^[^#]")
+    set(is_basic OFF)
+    foreach(pattern ${patterns})
+        if(test MATCHES "^${pattern}$")
+            set(is_basic ON)
+        elseif("!${test}" MATCHES "^${pattern}$")
+            set(is_basic OFF)
+        endif()
+    endforeach()
+    if(is_basic)
+        set_property(TEST ${test} APPEND PROPERTY LABELS basic)
+        if(TARGET ${test})
+            add_dependencies(basic_tests ${test})
+        endif()
+    endif()
+endfunction()
+
+# Gives each test of the calling directory its limits, its place in the order and its labels, from
+# test/durations and test/basic.
+function(apply_test_lists)
     file(READ ${PROJECT_SOURCE_DIR}/test/durations durations)
     get_directory_property(tests TESTS)
     math(EXPR case_limit "120 * ${DDBLOCK_TEST_SLOWDOWN}") # most cases take far less than 30 s
@@ -25,6 +46,7 @@ function(apply_test_durations)
         math(EXPR case_limit "2 * ${case_limit}")
     endif()
     foreach(test ${tests})
+        label_if_basic(${test})
         set(seconds 20)
         set(hang ${case_limit}) # for hang.c and watchdog.py in test/support
         # A suite of the last release gets the time of the test that runs the same file today.

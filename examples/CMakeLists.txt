@@ -81,4 +81,4 @@ if(SYSTEMD_FOUND)
     add_loop(sd_event PkgConfig::SYSTEMD)
 endif()
 
-apply_test_durations()
+apply_test_lists()

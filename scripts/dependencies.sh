@@ -63,18 +63,13 @@ missing_for_bench() {
     test/support/system_ca_file.sh >/dev/null 2>&1 || echo ca-certificates
 }
 
-# … and those that the quick tests need.
-missing_for_tests() {
+# … and those that the basic tests need.
+missing_for_basic_tests() {
     missing_for_bench
     has_command g++ || echo g++
     has_library cmocka || echo libcmocka-dev
-    has_library libuv || echo libuv1-dev # for the examples of event loops, these four
-    has_library libevent || echo libevent-dev
-    has_library glib-2.0 || echo libglib2.0-dev
-    has_library libsystemd || echo libsystemd-dev
     has_bats || echo bats
     has_command curl || echo curl
-    has_command perl || echo perl # for a job that forks quickly
     [ -e /usr/share/zoneinfo/Europe/Berlin ] || echo tzdata
     has_command ps || echo procps
     has_command script || echo bsdutils
@@ -84,10 +79,25 @@ missing_for_tests() {
     missing_for_python
 }
 
+# … and those that all the quick tests need.
+missing_for_tests() {
+    missing_for_basic_tests
+    has_library libuv || echo libuv1-dev # for the examples of event loops, these four
+    has_library libevent || echo libevent-dev
+    has_library glib-2.0 || echo libglib2.0-dev
+    has_library libsystemd || echo libsystemd-dev
+    has_command perl || echo perl # for a job that forks quickly
+}
+
+# … and those without which some basic tests are skipped.
+missing_optional_for_basic_tests() {
+    has_command tmux || echo tmux
+}
+
 # … and those without which some quick tests are skipped.
 missing_optional_for_tests() {
+    missing_optional_for_basic_tests
     has_command strace || echo strace # which holds up the keeper
-    has_command tmux || echo tmux
     has_command vi || echo vim-tiny
     has_command systemd-tmpfiles || echo systemd-standalone-tmpfiles
     has_command mandoc || echo mandoc # these two look at the manual pages
@@ -327,28 +337,26 @@ apt_source() {
     die "no source of $1 can be fetched"
 }
 
-# Installs the npm packages that the package-lock.json of these directories name, if they are not there
-# yet. Their install scripts only print notices, and are not run.
+# install_npm_packages [DIR]: installs the packages that the package-lock.json in the directory names, by default
+# in test/npm, if they are not there yet. Their install scripts only print notices, and are not run.
+# shellcheck disable=SC2120 # other scripts pass the directory
 install_npm_packages() {
-    local dir
-    for dir in test/npm bindings/node/test; do
-        if cmp -s "$dir/package-lock.json" "$dir/node_modules/.installed-lock"; then
-            continue
-        fi
-        step "Installing the packages of $dir" \
-            npm --prefix "$dir" ci --ignore-scripts --no-audit --no-fund
-        cp "$dir/package-lock.json" "$dir/node_modules/.installed-lock"
-    done
+    local dir=${1-test/npm}
+    ! cmp -s "$dir/package-lock.json" "$dir/node_modules/.installed-lock" || return 0
+    step "Installing the packages of $dir" npm --prefix "$dir" ci --ignore-scripts --no-audit --no-fund
+    cp "$dir/package-lock.json" "$dir/node_modules/.installed-lock"
 }
 
 # install_python_packages NAME: makes build/venv/NAME a virtual environment with the packages that
 # scripts/requirements/NAME.txt pins, if it is not yet.
 install_python_packages() {
-    local pins=scripts/requirements/$1.txt venv=build/venv/$1
+    local pins=scripts/requirements/$1.txt venv=build/venv/$1 pip=build/venv/backend/bin/pip
     ! cmp -s "$pins" "$venv/installed.txt" || return 0
     require_python
-    step "Creating $venv" python3 -m venv --clear "$venv"
-    step "Installing the packages of $venv" "$venv/bin/pip" install --no-deps --no-compile -r "$pins"
+    # Installing pip takes longer than most of the lists, so all use that of the backend, which builds the wheel with it.
+    "$pip" --version >/dev/null 2>&1 || step 'Installing pip' python3 -m venv --clear build/venv/backend
+    [ "$1" = backend ] || step "Creating $venv" python3 -m venv --clear --without-pip "$venv"
+    step "Installing the packages of $venv" "$pip" --python "$venv/bin/python" install --no-deps --no-compile -r "$pins"
     cp "$pins" "$venv/installed.txt"
 }
 
@@ -421,7 +429,15 @@ unpack_apache() {
     [ -e build/tools/usr/lib/apache2/modules/mod_wsgi.so ] || unpack_server libapache2-mod-wsgi-py3
 }
 
-# Installs the Debian packages of the quick tests. Nothing else that they need takes root.
+# Installs the Debian packages of the basic tests. Nothing else that they need takes root.
+# shellcheck disable=SC2046
+install_for_basic_tests() {
+    ! has_command python3 || require_python
+    install_packages $(missing_for_build; missing_for_basic_tests)
+    install_optional_packages missing_optional_for_basic_tests
+}
+
+# The same for all the quick tests.
 # shellcheck disable=SC2046
 install_for_tests() {
     local server

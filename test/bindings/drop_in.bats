@@ -8,8 +8,8 @@ setup() {
     node_setup
 }
 
-@test "node:test: the npm package's API, its cases on both packages, its own tests, and programs of many kinds" {
-    node_test api replay own-client programs
+@test "node:test: the npm package's cases on both packages, its own tests, and programs of many kinds" {
+    node_test replay own-client programs
 }
 
 @test "node:test: its internals, and the package loaded more than once" {

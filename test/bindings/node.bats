@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
-# node.bats - the package for Node.js, beyond the API of dynamodb-lock-client (drop_in.bats).
+# node.bats - the package for Node.js, beyond its main paths (node_basic.bats) and the API of dynamodb-lock-client
+# (drop_in.bats).
 
 load node.bash
 
@@ -7,16 +8,12 @@ setup() {
     node_setup
 }
 
-@test "node:test: options, waits, held locks, and the ends of processes" {
-    node_test options waiting holding several process credentials
+@test "node:test: options, credentials, scopes, and the ends of processes" {
+    node_test options process credentials scope
 }
 
-@test "node:test: jobs, queues, writers, scopes, warnings and errors" {
-    node_test jobs fair exclusive scope warnings errors
-}
-
-@test "node:test: stores, inspection, and work without the addon" {
-    node_test stores show fallback idle
+@test "node:test: warnings, errors, inspection, and work without the addon" {
+    node_test warnings errors show fallback idle
 }
 
 @test "node:test: many tenants, polls through the program's own client, and the options of a fork" {

@@ -1,10 +1,10 @@
 #!/usr/bin/env bats
-# python.bats - runs the tests of bindings/python/test on the release build.
+# python.bats - runs the tests of bindings/python/test on the release build, except those of python_basic.bats.
 
 load pytest
 
 @test "pytest" {
-    run_pytest test
+    run_pytest test "${BASIC_FILES[@]/#/--ignore=}"
 }
 
 # scripts/release takes too long for this set, but fails on a function that glibc 2.17 lacks.

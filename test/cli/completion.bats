@@ -1,93 +1,11 @@
 # completion.bats - completing words in bash, zsh and fish: the shells themselves do it.
 # shellcheck disable=SC2016 # the shells of the tests expand
 
-load helpers
-load terminal
-
-COMPLETIONS=$ROOT/completions
-
-setup() {
-    use_file
-    mkdir "$BATS_TEST_TMPDIR/bin"
-    ln -s "$DDBLOCK" "$BATS_TEST_TMPDIR/bin/ddblock"
-    PATH=$BATS_TEST_TMPDIR/bin:$PATH
-    NAMES=("a b" "it's \"quoted\"" $'two\nlines' "x:y=1" "Schlüssel" '$HOME`id`' '-dash')
-}
-
-teardown() {
-    close_terminal
-}
-
-# make_locks NAME…: free locks of these names.
-make_locks() {
-    local name
-    for name in "$@"; do
-        ddblock run -- "$name" -- true
-    done
-}
-
-commands() {
-    "$DDBLOCK" --help | sed -n 's/^  \([a-z][a-z]*\)  *[a-z].*/\1/p' | grep -v '^table$'
-    printf 'table %s\n' create check template
-}
-
-# The options in a command's help, one on each line.
-options_of() {
-    # shellcheck disable=SC2068 # a command may be two words
-    "$DDBLOCK" help $@ | sed -nE 's/^  (-.,|   ) (--[a-z-]+).*/\2/p' | sort
-}
-
-# in_bash LINE WORD…: what bash would offer for the last word, as readline has cut the line.
-in_bash() {
-    run -0 bash --norc -c '
-        source "$1/ddblock.bash"
-        COMP_LINE=$2 COMP_POINT=${#2} COMP_WORDS=("${@:3}") COMP_CWORD=$(($# - 3))
-        COMP_POINT=${#COMP_LINE}
-        _ddblock
-        printf "%s\n" "${COMPREPLY[@]}"' bash "$COMPLETIONS" "$@"
-}
+load completion
 
 in_fish() {
     local -x XDG_{CONFIG,DATA}_HOME="$BATS_TEST_TMPDIR" # fish creates its directories there
     run -0 fish --no-config -c 'source $argv[1]/ddblock.fish; complete -C $argv[2]' "$COMPLETIONS" "$1"
-}
-
-@test "bash: exactly the options of each command" {
-    local command words
-    while read -r command; do
-        echo "$command"
-        read -ra words <<<"$command"
-        [ "$command" != "table template" ] || words+=(iam)
-        in_bash "ddblock ${words[*]} --" ddblock "${words[@]}" --
-        diff <(options_of "$command") <(sort <<<"$output")
-    done < <(commands)
-}
-
-@test "bash: commands and subcommands" {
-    in_bash "ddblock " ddblock ""
-    for command in run acquire release status show list watch break table doctor help; do
-        [[ $'\n'$output$'\n' == *$'\n'$command$'\n'* ]]
-    done
-    in_bash "ddblock help table c" ddblock help table c
-    [ "$output" = $'create\ncheck' ]
-    in_bash "ddblock table " ddblock table ""
-    [ "$output" = $'create\ncheck\ntemplate\n--help' ]
-    in_bash "ddblock table template c" ddblock table template c
-    [ "$output" = cloudformation ]
-    in_bash "ddblock show build --js" ddblock show build --js
-    [ "$output" = --json ]
-}
-
-@test "bash: values of options" {
-    in_bash "ddblock run --on-lost k" ddblock run --on-lost k
-    [ "$output" = kill ]
-    in_bash "ddblock run --on-lost=" ddblock run --on-lost = ""
-    [ "$output" = $'term\nkill\nignore' ]
-    in_bash "ddblock run --lease " ddblock run --lease ""
-    [ -z "$output" ]
-    : >"$BATS_TEST_TMPDIR/a file"
-    in_bash "ddblock status --hold-file $BATS_TEST_TMPDIR/a" ddblock status --hold-file "$BATS_TEST_TMPDIR/a"
-    [ "$output" = "$BATS_TEST_TMPDIR/a file" ]
 }
 
 # names_come_back LINE WORD…: each of the names stands among the replies as a shell reads it.

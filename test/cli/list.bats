@@ -138,38 +138,3 @@ json() {
     run -0 ddblock list
     [[ $output == *"$(printf '鍵%.0s' {1..100})"*"$(printf 'o%.0s' {1..200})"* ]]
 }
-
-# fill COUNT: puts a lock into the file, and so many more.
-fill() {
-    ddblock run a-first-one -- true
-    sqlite3 "${PLACE[1]}" "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < $1)
-        INSERT INTO locks SELECT 'S', CAST(printf('lock-%06d', i) AS BLOB), '', x'', randomblob(64), 1, 1,
-            NULL, 'x' FROM n"
-}
-
-@test "list: any number of locks, sorted in groups of 100,000" {
-    fill 100001
-    ddblock list --names >"$BATS_TEST_TMPDIR/names"
-    [ "$(wc -l <"$BATS_TEST_TMPDIR/names")" -eq 100002 ]
-    [ "$(sort -u "$BATS_TEST_TMPDIR/names" | wc -l)" -eq 100002 ]
-    head -n 100000 "$BATS_TEST_TMPDIR/names" | LC_ALL=C sort -c
-    run -64 ddblock watch
-    [[ $output == *"100000 locks or more are too many to watch: name some"* ]]
-}
-
-@test "list --stale: prints no unchecked lock when it cannot read them all" {
-    fill 100001
-    sqlite3 "${PLACE[1]}" 'UPDATE locks SET lease_duration_ms = 10000'
-    run -64 ddblock list --stale --json --limit 1
-    [ "$output" = "ddblock: 100000 locks or more are too many to watch: choose fewer with --prefix" ]
-}
-
-@test "list: reads no further when its output cannot be written" {
-    fill 110000
-    # Damage a page beyond the first 100,000 locks, so that reading that far fails.
-    offset=$(grep -abo lock-105000 "${PLACE[1]}" | tail -n 1 | cut -d: -f1)
-    dd if=/dev/zero of="${PLACE[1]}" bs=4096 count=1 seek=$((offset / 4096)) conv=notrunc
-    list_to() { ddblock list --names >"$1"; }
-    run -78 list_to /dev/null
-    run -74 list_to /dev/full
-}

@@ -15,7 +15,7 @@ void expect_status(ddblock_status status, ddblock_status expected, const ddblock
     }
 }
 
-static ddblock_dynamodb_options options_for(const char *name, const char *endpoint)
+ddblock_dynamodb_options emulator_options(const char *name, const char *endpoint)
 {
     ddblock_dynamodb_options options;
 
@@ -30,7 +30,7 @@ static ddblock_dynamodb_options options_for(const char *name, const char *endpoi
 
 static ddblock_store *connect_to(const char *name, const char *endpoint)
 {
-    ddblock_dynamodb_options options = options_for(name, endpoint);
+    ddblock_dynamodb_options options = emulator_options(name, endpoint);
     ddblock_store *store = NULL;
     ddblock_error error = {0};
 
@@ -52,7 +52,7 @@ void table_open(struct table *table, const char *variable)
     *table = (struct table){0};
     assert_true(random_fill(&number, sizeof(number)));
     snprintf(table->name, sizeof(table->name), "locks-%016" PRIx64, number);
-    options = options_for(table->name, emulator);
+    options = emulator_options(table->name, emulator);
     expect_status(ddblock_table_create(&options, NULL, &error), DDBLOCK_OK, &error);
 
     fault_proxy_start(&table->proxy, emulator);

@@ -31,6 +31,9 @@ struct table {
     ddblock_store *proxied; /* speaks to it through the proxy */
 };
 
+/* The options for a table of this name on an emulator. */
+ddblock_dynamodb_options emulator_options(const char *name, const char *endpoint);
+
 /* Makes a table on the emulator whose URL is in this environment variable, and a proxy in front of
  * it. Skips the test if the variable is not set. */
 void table_open(struct table *table, const char *variable);

@@ -1,0 +1,8 @@
+#!/usr/bin/env bats
+# python_basic.bats - the main paths of the Python package. python.bats has the rest.
+
+load pytest
+
+@test "pytest: locks, asyncio and the decorator" {
+    run_pytest test "${BASIC_FILES[@]}"
+}
