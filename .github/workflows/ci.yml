@@ -5,6 +5,10 @@ on:
     branches: [main]
   pull_request:
   workflow_call: # by release.yml
+    inputs:
+      parts:
+        description: The arguments of .ci/run, one for each job, as a JSON array
+        type: string
 
 permissions:
   contents: read
@@ -15,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false # a misplaced space should not hide a failed test
       matrix:
-        part: [lint, quick, long]
+        part: ${{ fromJSON(inputs.parts || '["lint", "quick", "long"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:

@@ -16,6 +16,14 @@ jobs:
     permissions:
       contents: read
 
+  rest:
+    name: What CI leaves out
+    uses: $/.github/workflows/ci.yml
+    with:
+      parts: '["rest"]'
+    permissions:
+      contents: read
+
   build:
     name: Build and try the files
     runs-on: ubuntu-24.04
@@ -46,7 +54,7 @@ jobs:
   # The only job that may write. It checks nothing out, and runs only GitHub's own client.
   publish:
     name: Publish
-    needs: [ci, build]
+    needs: [ci, rest, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:

@@ -1,6 +1,7 @@
 """Runs one suite of the last release's tests against a build of this version.
 
     suite.py COMMIT               prints the names of the suites
+    suite.py COMMIT --files       prints each name with the files of which the suite consists
     suite.py COMMIT BUILD NAME    runs one, and compares its failures with the list in may_fail
 
 Only the tests are taken from the commit, so none of its code can be what is tested.
@@ -34,14 +35,8 @@ SUITES = {
     r"bindings/python/test/frameworks/test_(\w+)\.py": r"python_frameworks_\1",
 }
 # Some tests run the recipes of their manual, which must keep working too.
-OLD_PARTS = (
-    "docs",
-    "test",
-    "bindings/node/test",
-    "bindings/python/README.md",
-    "bindings/python/test",
-    "pyproject.toml",
-)
+MANUAL = ("docs", "bindings/python/README.md")
+OLD_PARTS = (*MANUAL, "test", "bindings/node/test", "bindings/python/test", "pyproject.toml")
 # What the tests find by its path: parts of the product, and installed tools.
 NEW_PARTS = (
     "bindings/node/index.d.ts",
@@ -65,19 +60,34 @@ def git(*arguments: str) -> bytes:
     return subprocess.check_output(["git", "-C", ROOT, *arguments])
 
 
-def find_suites(commit: str) -> dict[str, str]:
-    """Returns the file of each suite."""
+def list_files(commit: str) -> list[str]:
     try:
-        files = git("ls-tree", "-r", "--name-only", commit).decode().splitlines()
+        return git("ls-tree", "-r", "--name-only", commit).decode().splitlines()
     except (FileNotFoundError, subprocess.CalledProcessError):
         print(f"SKIPPED the last release's tests: no git history with {commit}", file=sys.stderr)
         sys.exit(SKIPPED)
+
+
+def find_suites(commit: str) -> dict[str, str]:
+    """Returns the file of each suite."""
     return {
         match.expand(name): file
-        for file in files
+        for file in list_files(commit)
         for pattern, name in SUITES.items()
         if (match := re.fullmatch(pattern, file))
     }
+
+
+def print_files(commit: str) -> None:
+    """A suite consists of its file, the helpers in its directory, and the manual if it names it."""
+    suites = find_suites(commit)
+    helpers = [file for file in list_files(commit) if file not in suites.values()]
+    for name, file in suites.items():
+        directory = os.path.dirname(file).removesuffix("/frameworks") + "/"
+        files = [file, *(helper for helper in helpers if helper.startswith(directory))]
+        if re.search(rb"\bdocs\b|README", git("show", f"{commit}:{file}")):
+            files += MANUAL
+        print(name, *files)
 
 
 def read_may_fail(suites: dict[str, str]) -> set[tuple[str, str]]:
@@ -194,6 +204,8 @@ def check(commit: str, build: Path, suite: str) -> None:
 if __name__ == "__main__":
     if len(sys.argv) == 2:
         print(*find_suites(sys.argv[1]), sep="\n")
+    elif sys.argv[2:] == ["--files"]:
+        print_files(sys.argv[1])
     elif len(sys.argv) == 4:
         check(sys.argv[1], Path(sys.argv[2]).resolve(), sys.argv[3])
     else:
