@@ -151,8 +151,10 @@ static _Noreturn void be_holder(struct held_lock *held, pid_t parent, int fd, in
 }
 
 /* Waits until the background process sends the token, and forwards signals to it meanwhile. Returns
- * false if the process ends without sending a token. */
-static bool wait_for_word(struct events *events, pid_t pid, int fd, uint64_t *ret_token)
+ * false if the process ends without sending a token. Each forwarded signal is also stored in
+ * *forwarded. */
+static bool wait_for_word(struct events *events, pid_t pid, int fd, uint64_t *ret_token,
+                          int *forwarded)
 {
     struct pollfd fds[2] = {
         {.fd = fd, .events = POLLIN},
@@ -171,6 +173,7 @@ static bool wait_for_word(struct events *events, pid_t pid, int fd, uint64_t *re
                 (void)events_stop_self(SIGTSTP);
             } else if (signal_ends(signal)) {
                 (void)kill(pid, signal);
+                *forwarded = signal;
             }
         }
     }
@@ -183,6 +186,7 @@ int background_start(struct held_lock *held, int log_fd, uint64_t *ret_token, in
     pid_t parent = getpid();
     int fds[2] = {-1, -1};
     int status = 0;
+    int forwarded = 0;
     bool reaped;
     pid_t pid;
 
@@ -198,7 +202,14 @@ int background_start(struct held_lock *held, int log_fd, uint64_t *ret_token, in
         be_holder(held, parent, fds[1], log_fd);
     }
     (void)close(fds[1]);
-    if (wait_for_word(&events, pid, fds[0], ret_token)) {
+    if (wait_for_word(&events, pid, fds[0], ret_token, &forwarded)) {
+        if (forwarded != 0) {
+            /* The signal came too late to end the wait. It is still pending in the background
+             * process, and would end the hold as soon as we had reported a success. */
+            background_confirm(fds[0], false);
+            events_close(&events);
+            return EXIT_SIGNAL + forwarded;
+        }
         events_restore_signals(&events); /* so that a signal can end us if our output stalls */
         events_close(&events);
         *ret_fd = fds[0];

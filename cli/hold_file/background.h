@@ -11,7 +11,8 @@
  * Returns in the parent only. If the lock was acquired, returns EXIT_DONE, with the token in
  * *ret_token and the descriptor for background_confirm in *ret_fd. Otherwise leaves *ret_fd
  * unchanged and returns the exit status of the background process, which has reported the reason.
- * That status may be EXIT_DONE too. */
+ * That status may be EXIT_DONE too. If the lock was acquired despite a forwarded signal, it is
+ * released, and the status is that of the signal. */
 int background_start(struct held_lock *held, int log_fd, uint64_t *ret_token, int *ret_fd);
 
 /* Tells the background process whether to keep its lock. If wanted is false, waits until the lock

@@ -55,6 +55,10 @@ need_inspection() {
     INSPECTABLE=(unshare -r "$DDBLOCK")
 }
 
+need_strace() {
+    strace -f -o /dev/null -e trace=prctl -e inject=prctl:error=EPERM true || skip "no strace that works here"
+}
+
 # start_ddblock ARGUMENT…: "ddblock run" in the background, its process id in $pid, what it
 # writes in $BATS_TEST_TMPDIR/out and err. A shell lets background jobs ignore SIGINT and
 # SIGQUIT, and bats waits for all that have its descriptor 3.

@@ -1,0 +1,65 @@
+# hold_faults.bats - signals and errors that come while "ddblock acquire" writes its hold file.
+
+load helpers
+
+setup_file() {
+    create_table hold_faults
+}
+
+setup() {
+    use_file
+    lock_name
+    HOLD=$BATS_TEST_TMPDIR/hold
+    cd "$BATS_TEST_TMPDIR" || return
+}
+
+teardown() {
+    end_holder
+    end_hold
+}
+
+# start_acquire FAULT OPTION…: starts "acquire", whose process id is then in $pid. strace injects the fault into the
+# call that gives the hold file its name. LeakSanitizer does not work under strace.
+start_acquire() {
+    : >trace
+    env --default-signal=INT ASAN_OPTIONS="${ASAN_OPTIONS-}:detect_leaks=0" \
+        strace -D -f -o trace -e trace=renameat2 -e "inject=renameat2:$1" \
+        "$DDBLOCK" acquire --hold-file "$HOLD" "${PLACE[@]}" "${@:2}" "$LOCK" >out 2>err 3>&- &
+    pid=$!
+    holder_pid=$pid
+}
+
+# stop_acquire_at_hold_file OPTION…: returns once the process that has written the hold file is stopped.
+stop_acquire_at_hold_file() {
+    start_acquire signal=STOP "$@"
+    wait_until grep -q 'stopped by SIGSTOP' trace
+}
+
+has_pending_signal() {
+    grep -q '^ShdPnd:.*[1-9a-f]' "/proc/$1/status"
+}
+
+@test "a signal while the background process writes the hold file: acquire releases the lock, and fails" {
+    local signal
+    need_strace
+    for signal in TERM INT; do
+        stop_acquire_at_hold_file --lease 1h
+        kill -"$signal" "$pid"
+        wait_until has_pending_signal "$(hold_pid)"
+        kill -CONT "$(hold_pid)"
+        expect_end $((128 + $(kill -l "$signal"))) "$pid"
+        [ ! -s out ]
+        [ ! -e "$HOLD" ]
+        run -0 ddblock run -n "$LOCK" -- true
+    done
+}
+
+# A release could fail in an outage, and any status but 0 would then be untrue.
+@test "without a background process, such a signal is too late: acquire keeps the lock, and succeeds" {
+    need_strace
+    stop_acquire_at_hold_file --fail-closed
+    kill -TERM "$pid"
+    kill -CONT "$pid"
+    expect_end 0 "$pid"
+    run -75 ddblock run -n --fail-closed "$LOCK" -- true
+}
