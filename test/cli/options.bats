@@ -103,6 +103,20 @@ setup() {
     [ "$output" = "--table x" ]
 }
 
+@test "a last option without its value takes the first argument, as in list web --prefix" {
+    local command
+    : >"$DDBLOCK_CONFIG"
+    ddblock run --slot 1 web1 -- true
+    ddblock run --slot 1 other -- true
+    for command in list jobs; do
+        run -0 ddblock "$command" web --prefix
+        [[ $output == *web1* && $output != *other* ]]
+    done
+    ddblock acquire --fail-closed --hold-file "$BATS_TEST_TMPDIR/hold" "$LOCK"
+    run -0 "$DDBLOCK" release "$BATS_TEST_TMPDIR/hold" --hold-file
+    run -0 ddblock run -n --fail-closed "$LOCK" -- true
+}
+
 @test "options of other tools are answered with ours" {
     local typed meant
     : >"$DDBLOCK_CONFIG"

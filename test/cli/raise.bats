@@ -51,3 +51,14 @@ token_of() {
     run -75 ddblock raise --above 1000
     [[ $output == *'run "ddblock resume", raise its token, and pause it again'* ]]
 }
+
+@test "a last option without its value is refused, and raises nothing" {
+    [ "$(token_of other)" = 1 ]
+    run -64 ddblock raise 4711 --above
+    [ "$output" = "ddblock: --above: this option needs a value" ]
+    DDBLOCK_FILE=${PLACE[1]} run -64 "$DDBLOCK" raise --above 9000 deploy --region
+    [ "$output" = "ddblock: --region: this option needs a value" ]
+    [ "$(token_of other)" = 2 ]
+    run -0 ddblock raise 4711 --above 9000
+    [ "$output" = "1 lock continues above 9000" ]
+}
