@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -291,6 +292,9 @@ int command_acquire(int argc, char **argv)
     ddblock_error error = {0};
     int status;
 
+    /* A write beyond the limit on file size must fail, instead of killing a process that holds the
+     * lock (getrlimit(2), RLIMIT_FSIZE). */
+    (void)signal(SIGXFSZ, SIG_IGN);
     say_in_background();
     if (parse(&acquire, argc, argv, &error) != DDBLOCK_OK) {
         return options_fail(&acquire.options, &error);

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/replacement.h"
 #include "base/text.h"
 #include "hold_file/format.h"
 #include "hold_file/background_control.h"
@@ -57,25 +58,33 @@ static ddblock_status failed(ddblock_error *error, const char *what)
                       strerror(errno));
 }
 
-/* Writes the text to the open temporary file, and renames that to the hold file's path. */
-static ddblock_status write_whole(const struct hold_file *file, const char *temporary,
-                                  ddblock_error *error)
+static ddblock_status write_text(const struct hold_file *file, ddblock_error *error)
 {
     struct buffer text;
-    ddblock_status status = DDBLOCK_OK;
+    ddblock_status status;
 
     buffer_init(&text, HOLD_TEXT_SIZE);
     hold_format_write(file, &text);
-    if (!buffer_ok(&text)) {
+    if (buffer_ok(&text)) {
+        errno = replacement_write(file->fd, buffer_bytes(&text));
+        status = errno == 0 ? DDBLOCK_OK : failed(error, "written");
+    } else {
         status = usage_error(error, "the options are too long for a hold file, or memory ran out");
-    } else if (write(file->fd, text.data, text.size) != (ssize_t)text.size ||
-               fsync(file->fd) != 0) {
-        status = failed(error, "written");
-    } else if (renameat2(AT_FDCWD, temporary, AT_FDCWD, file->path, RENAME_NOREPLACE) != 0) {
-        status = failed(error, "given its name");
     }
     buffer_finish(&text);
     return status;
+}
+
+static ddblock_status give_name(const char *temporary, const char *path, ddblock_error *error)
+{
+    if (renameat2(AT_FDCWD, temporary, AT_FDCWD, path, RENAME_NOREPLACE) == 0) {
+        return DDBLOCK_OK;
+    }
+    if (errno == EINVAL) { /* rename(2): the file system does not support the flag */
+        return usage_error(error, "the hold file cannot be on this file system; use a local one, "
+                                  "such as /tmp");
+    }
+    return failed(error, "given its name");
 }
 
 /* Syncs the directory that contains path, so that the file's entry survives a power cut. */
@@ -108,7 +117,10 @@ ddblock_status hold_file_create(struct hold_file *file, ddblock_error *error)
         return failed(error, "made");
     }
     background_identify(file);
-    status = write_whole(file, temporary, error);
+    status = write_text(file, error);
+    if (status == DDBLOCK_OK) {
+        status = give_name(temporary, file->path, error);
+    }
     if (status == DDBLOCK_OK) {
         sync_directory(file->path);
         return DDBLOCK_OK;

@@ -14,7 +14,7 @@ int replacement_begin(struct replacement *replacement, const char *path)
     return replacement->fd >= 0 ? 0 : errno;
 }
 
-static int write_all(int fd, struct bytes content)
+int replacement_write(int fd, struct bytes content)
 {
     while (content.size > 0) {
         ssize_t written = write(fd, content.data, content.size);
@@ -31,7 +31,7 @@ static int write_all(int fd, struct bytes content)
 
 int replacement_commit(struct replacement *replacement, const char *path, struct bytes content)
 {
-    int code = write_all(replacement->fd, content);
+    int code = replacement_write(replacement->fd, content);
 
     if (code == 0 && rename(replacement->temporary, path) != 0) {
         code = errno;

@@ -19,4 +19,8 @@ int replacement_begin(struct replacement *replacement, const char *path);
  * gone, and the old one unchanged. */
 int replacement_commit(struct replacement *replacement, const char *path, struct bytes content);
 
+/* Writes all of the content and syncs it, for a caller that moves its new file itself. Returns 0 or
+ * an errno. */
+int replacement_write(int fd, struct bytes content);
+
 #endif

@@ -63,3 +63,26 @@ has_pending_signal() {
     expect_end 0 "$pid"
     run -75 ddblock run -n --fail-closed "$LOCK" -- true
 }
+
+@test "a file system that cannot rename without replacing is named as the cause, and the lock is released" {
+    need_strace
+    start_acquire error=EINVAL --fail-closed
+    expect_end 73 "$pid"
+    err_has "the hold file cannot be on this file system; use a local one"
+    run ! compgen -G "$HOLD*"
+    run -0 ddblock run -n --fail-closed "$LOCK" -- true
+}
+
+@test "a limit on file size is named as the cause, and the lock is released" {
+    local bytes option
+    use_dynamodb # the limit would also apply to a lock file
+    for bytes in 0 200; do
+        for option in --fail-closed --lease=1h; do
+            run -73 env --default-signal=XFSZ prlimit --fsize="$bytes" \
+                "$DDBLOCK" acquire --hold-file "$HOLD" "${PLACE[@]}" "$option" "$LOCK $option"
+            [[ $output == *"the hold file cannot be written: File too large"* ]]
+            run ! compgen -G "$HOLD*"
+            run -0 ddblock run -n "$option" "$LOCK $option" -- true
+        done
+    done
+}
