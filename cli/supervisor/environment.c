@@ -21,6 +21,15 @@ static const char *const names[OWN_VARIABLES] = {
     "DDBLOCK_SLOT_TOKENS",
 };
 
+/* True if only digits follow the prefix in the variable's name, as in DDBLOCK_LOCK_2. */
+static bool is_numbered(const char *variable, const char *prefix)
+{
+    size_t size = strlen(prefix);
+
+    return strncmp(variable, prefix, size) == 0 &&
+           variable[size + strspn(variable + size, "0123456789")] == '=';
+}
+
 static bool is_own(const char *variable)
 {
     for (size_t i = 0; i < OWN_VARIABLES; i++) {
@@ -30,8 +39,7 @@ static bool is_own(const char *variable)
             return true;
         }
     }
-    return strncmp(variable, OTHER_LOCK, strlen(OTHER_LOCK)) == 0 ||
-           strncmp(variable, OTHER_TOKEN, strlen(OTHER_TOKEN)) == 0;
+    return is_numbered(variable, OTHER_LOCK) || is_numbered(variable, OTHER_TOKEN);
 }
 
 /* Adds the two variables of a lock of --also. Returns false if memory runs out. */

@@ -26,6 +26,13 @@ teardown() {
     [ "$output" = none ]
 }
 
+@test "the command gets the caller's variables whose names only begin like those of --also" {
+    export DDBLOCK_LOCK_NAME=site DDBLOCK_LOCK_2ND=next DDBLOCK_FENCING_TOKEN_FILE=path
+    run -0 ddblock run b -- printenv DDBLOCK_LOCK_NAME DDBLOCK_LOCK_2ND DDBLOCK_FENCING_TOKEN_FILE
+    [ "${lines[*]}" = "site next path" ]
+    DDBLOCK_FENCING_TOKEN_12=7 run -1 ddblock run b -- printenv DDBLOCK_FENCING_TOKEN_12
+}
+
 @test "a sort value that is not on the command line gets a warning" {
     printf 'sort-key = SK\nsort = LOCK\n' >"$BATS_TEST_TMPDIR/config"
     local -x DDBLOCK_CONFIG=$BATS_TEST_TMPDIR/config
