@@ -307,6 +307,10 @@ int command_acquire(int argc, char **argv)
     acquire.location.life = DDBLOCK_LIFE_LEASE;
     lock_session_init(&held->session, &acquire.location, &acquire.lock_options);
     acquisition_init(&held->acquisition, &held->session, &acquire.location);
+    if (held->max_hold_ms == 0) {
+        say_event(MESSAGE_WARNING,
+                  "--max-hold 0 releases the lock at once; for no limit, leave the option out");
+    }
     status = clear_hold_file(held->file.path);
     if (status == EXIT_DONE) {
         held->renewed = options_heartbeat_ms(&acquire.lock_options.client) > 0;

@@ -71,6 +71,15 @@ use_two_endpoints() {
     done
 }
 
+@test "--max-hold: 0 releases the lock at once, with a warning" {
+    run -0 acquire --max-hold 0 "$LOCK"
+    [[ $output == *"--max-hold 0 releases the lock at once; for no limit, leave the option out"* ]]
+    wait_until is_dead "$(hold_pid)"
+    run -0 acquire -n --max-hold 1m "$LOCK"
+    [ "$output" = 2 ]
+    run -0 release
+}
+
 @test "--max-hold: the hold file of an overrun does not block the next acquire" {
     run -0 acquire --max-hold 100ms "$LOCK"
     wait_until is_dead "$(hold_pid)"
