@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -34,10 +35,22 @@ static char *trim(char *text, char *end)
     return text;
 }
 
+/* Replaces the no-break spaces before a line's "=" with blanks, and returns the line. Those in the
+ * value may be part of a name that is in use, so they are left to value.c. */
+static char *replace_no_break_spaces(char *line, const char *end)
+{
+    for (char *c = line; c + 1 < end && *c != '='; c++) {
+        if (memcmp(c, "\xC2\xA0", 2) == 0) {
+            memset(c, ' ', 2);
+        }
+    }
+    return line;
+}
+
 const char *config_value(const struct config *config, const char *name)
 {
     for (size_t i = 0; i < config->count; i++) {
-        if (strcmp(config->entries[i].name, name) == 0) {
+        if (strcasecmp(config->entries[i].name, name) == 0) {
             return config->entries[i].value;
         }
     }
@@ -47,7 +60,7 @@ const char *config_value(const struct config *config, const char *name)
 static ddblock_status take_line(struct config *config, char *line, char *end, ddblock_error *error)
 {
     char shown[ESCAPED_SIZE];
-    char *text = trim(line, end);
+    char *text = trim(replace_no_break_spaces(line, end), end);
     char *equals = strchr(text, '=');
     char *name;
 
@@ -161,6 +174,16 @@ static void find_misnamed(struct config *config)
     config->ignored[0] = '\0';
 }
 
+/* Spells the names as the options are spelt. tolower would depend on the locale. */
+static void lower_names(struct config *config)
+{
+    for (size_t i = 0; i < config->count; i++) {
+        for (char *c = config->entries[i].name; *c != '\0'; c++) {
+            *c = (char)(*c >= 'A' && *c <= 'Z' ? *c - 'A' + 'a' : *c);
+        }
+    }
+}
+
 ddblock_status config_load(struct config *config, ddblock_error *error)
 {
     struct stat stat = {0};
@@ -192,6 +215,7 @@ ddblock_status config_load(struct config *config, ddblock_error *error)
         status = usage_error(error, "it is not a regular file");
     } else {
         status = config_read(config, fd, error);
+        lower_names(config);
     }
     (void)close(fd);
     return status;

@@ -14,7 +14,7 @@ enum { CONFIG_BYTES_MAX = 64 * 1024 };
 enum { CONFIG_ENTRIES_MAX = 128 };
 
 struct config_entry {
-    const char *name;
+    char *name;
     char *value;
     int line; /* the line number, counted from 1 */
 };
@@ -40,10 +40,10 @@ ddblock_status config_read(struct config *config, int fd, ddblock_error *error);
 
 /* Finds and reads the configuration file. If $DDBLOCK_CONFIG is set, the file that it names must
  * exist. Otherwise the file is $XDG_CONFIG_HOME/ddblock/config, by default
- * ~/.config/ddblock/config, and may be missing. */
+ * ~/.config/ddblock/config, and may be missing. The names are changed to lower case. */
 ddblock_status config_load(struct config *config, ddblock_error *error);
 
-/* Returns the value of the entry with this name, or NULL if there is no such entry. */
+/* Returns the value of the entry with this name, in any letter case, or NULL if there is none. */
 const char *config_value(const struct config *config, const char *name);
 
 #endif

@@ -104,14 +104,14 @@ static void tell_semicolon(const struct option *option, bool is_path, const char
     }
 }
 
-bool value_read(const struct option *option, const char *text, bool may_have_comment,
-                const char **ret_value, ddblock_error *error)
+/* Does all that value_read does, except that it keeps leading no-break spaces. */
+static bool clean(const struct option *option, bool is_path, const char *text,
+                  bool may_have_comment, const char **ret_value, ddblock_error *error)
 {
     const char *home = getenv("HOME");
     size_t size = trimmed_size(text, strlen(text));
     size_t quoted = quoted_size(text, size, may_have_comment);
     const char *start = text + (quoted > 0 ? 1 : 0);
-    bool is_path = option->argument != NULL && strcmp(option->argument, "PATH") == 0;
     char *value = NULL;
 
     if (quoted > 0) {
@@ -137,4 +137,36 @@ bool value_read(const struct option *option, const char *text, bool may_have_com
     values[value_count++] = value;
     *ret_value = value;
     return true;
+}
+
+static const char *skip_no_break_spaces(const char *text)
+{
+    while (strncmp(text, "\xC2\xA0", 2) == 0) {
+        text += 2 + strspn(text + 2, " \t");
+    }
+    return text;
+}
+
+static bool names_key(const struct option *option)
+{
+    return strcmp(option->name, "partition-key") == 0 || strcmp(option->name, "sort-key") == 0;
+}
+
+bool value_read(const struct option *option, const char *text, bool from_file,
+                const char **ret_value, ddblock_error *error)
+{
+    bool is_path = option->argument != NULL && strcmp(option->argument, "PATH") == 0;
+    const char *rest = from_file ? skip_no_break_spaces(text) : text;
+    const char *with_spaces = NULL;
+
+    if (!clean(option, is_path, text, from_file, &with_spaces, error)) {
+        return false;
+    }
+    /* Up to version 0.10.0, leading no-break spaces were part of the value. They stay where a
+     * table's key, a lock or a file may have got its name that way. */
+    if (rest == text || names_key(option) || stays_whole(option, is_path, with_spaces)) {
+        *ret_value = with_spaces;
+        return true;
+    }
+    return clean(option, is_path, rest, from_file, ret_value, error);
 }

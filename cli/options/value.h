@@ -6,12 +6,12 @@
 #include "options/option.h"
 
 /* Cleans up a value: removes surrounding quotes and trailing white space, and expands "~/" in a
- * path. If may_have_comment is true, it also removes a comment, which begins with a # after a
- * blank. If the cleaned value would name a different lock or file, the value is taken literally,
- * with a warning. *ret_value stays valid until values_free.
+ * path. If from_file is true, it also removes leading no-break spaces, and a comment, which
+ * begins with a # after a blank. If the cleaned value would name a different lock or file, the
+ * value is taken literally, with a warning. *ret_value stays valid until values_free.
  *
  * Returns false and sets the error if out of memory. */
-bool value_read(const struct option *option, const char *text, bool may_have_comment,
+bool value_read(const struct option *option, const char *text, bool from_file,
                 const char **ret_value, ddblock_error *error);
 
 void values_free(void);

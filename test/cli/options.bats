@@ -3,6 +3,8 @@
 
 load helpers
 
+NO_BREAK_SPACE=$'\xC2\xA0'
+
 setup() {
     use_file
     LOCK=build
@@ -229,6 +231,44 @@ END
     printf 'DDBLOCK_LEASE = 9s\n' >"$XDG_CONFIG_HOME/ddblock/config"
     run -78 "$DDBLOCK" show "$LOCK"
     [[ $output == *'did you mean "lease"?' ]]
+}
+
+@test "names in the configuration file may be in any letter case, but appear only once" {
+    printf 'FILE = %s\nOwner = Alice\n' "${PLACE[1]}" >"$DDBLOCK_CONFIG"
+    run -0 "$DDBLOCK" run "$LOCK" -- printenv DDBLOCK_OWNER
+    [ "$output" = Alice ]
+    echo 'owner = Bob' >>"$DDBLOCK_CONFIG"
+    run -78 "$DDBLOCK" run "$LOCK" -- true
+    [[ $output == *"line 3: owner appears twice" ]]
+}
+
+@test "no-break spaces around a name or a value are blanks" {
+    local text token=0
+    cd "$BATS_TEST_TMPDIR"
+    for text in 'file = locks' 'file =_locks' '_file_=_ _"locks"_' $'_\n_# mine\nfile =_locks # of the night'; do
+        echo "${text//_/$NO_BREAK_SPACE}" >"$DDBLOCK_CONFIG"
+        run -0 "$DDBLOCK" run "$LOCK" -- printenv DDBLOCK_FENCING_TOKEN
+        [ "$output" = $((++token)) ]
+    done
+}
+
+@test "a leading no-break space stays in the name of an existing lock file, and in a sort value" {
+    local after token=1
+    cd "$BATS_TEST_TMPDIR"
+    : >"$DDBLOCK_CONFIG"
+    run -0 "$DDBLOCK" run --file "${NO_BREAK_SPACE}locks" --sort-key s --sort "${NO_BREAK_SPACE}a" "$LOCK" -- true
+    for after in '' ' # mine' "$NO_BREAK_SPACE"; do
+        printf '%s\n' "file =${NO_BREAK_SPACE}locks$after" 'sort-key = s' "sort =${NO_BREAK_SPACE}a" >"$DDBLOCK_CONFIG"
+        run -0 --separate-stderr "$DDBLOCK" run "$LOCK" -- printenv DDBLOCK_FENCING_TOKEN
+        [ "$output" = $((++token)) ]
+        [[ $stderr == *'--file: '*'is taken literally'*'--sort: '*'is taken literally'* ]]
+    done
+}
+
+@test "a leading no-break space stays in the names of a table's keys" {
+    printf '%s\n' "partition-key =${NO_BREAK_SPACE}pk" "sort-key =${NO_BREAK_SPACE}sk" >"$DDBLOCK_CONFIG"
+    run -0 "$DDBLOCK" table template terraform locks
+    [[ $output == *"\"${NO_BREAK_SPACE}pk\""* && $output == *"\"${NO_BREAK_SPACE}sk\""* ]]
 }
 
 # Quotes and comments were once part of every value, and holders may still use such names.
