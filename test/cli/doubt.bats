@@ -232,6 +232,35 @@ run_is_reported() {
     run -76 "$DDBLOCK" release --hold-file "$HOLD"
 }
 
+@test "status reports no loss during a slow release" {
+    local option
+    for option in --lease=1h --fail-closed; do
+        run -0 acquire "$option" "$LOCK $option"
+        proxy on '*' 1 delay 1000
+        "$DDBLOCK" release --hold-file "$HOLD" 2>"$BATS_TEST_TMPDIR/err" 3>&- &
+        pid=$!
+        wait_until faults_are 1
+        run ! status_is 76
+        expect_end 0 "$pid"
+        status_is 75
+        proxy clear
+    done
+}
+
+is_no_longer_held() {
+    ! status_is 0
+}
+
+@test "status says held until a slow release has freed the lock" {
+    sleep 60 3>&- &
+    holder_pid=$!
+    run -0 acquire --lease 1h --while-pid "$holder_pid" "$LOCK"
+    proxy on UpdateItem 1 delay 1000
+    end_holder
+    wait_until is_no_longer_held
+    expect_free
+}
+
 @test "release in doubt: 69" {
     run -0 acquire --lease 3s "$LOCK"
     proxy on UpdateItem 1+ swallow-reply

@@ -78,6 +78,11 @@ run_job() {
     metric_is ddblock_run_first_timestamp_seconds "$first"
 }
 
+@test "a lock that a nested run loses counts as lost" {
+    run -76 run_job "$LOCK" -- "$DDBLOCK" run "${PLACE[@]}" inner -- "$DDBLOCK" break "${PLACE[@]}" --yes inner
+    metric_is ddblock_runs_total 1 'outcome="lost"'
+}
+
 @test "a run that cannot begin is a failure" {
     run -78 env -u AWS_REGION "$DDBLOCK" \
         run --metrics-file "$FILE" --table locks "$LOCK" -- true

@@ -102,6 +102,60 @@ TEST(a_tree_that_was_told_to_end_does_not_outlast_its_command)
                "11500 release: lost, 76\n");
 }
 
+TEST(a_tree_can_clean_up_in_an_outage_if_ddblock_wakes_just_after_sigterm_was_due)
+{
+    struct world w;
+
+    START(&w, 0);
+    at(&w, 0)->store_down = true;
+    world_signal(at(&w, 2000), SIGSTOP);
+    world_signal(at(&w, 7280), SIGCONT);
+    EXPECT(&w, "7280 TERM all\n"
+               "7280 CONT all\n"
+               "7280 say at risk\n"
+               "7280 CONT tree\n"
+               "9500 KILL all\n"
+               "9500 say lost\n"
+               "9500 release: lost, 76\n");
+}
+
+TEST(a_tree_can_clean_up_in_an_outage_if_ddblock_runs_for_a_tenth_of_each_second)
+{
+    struct world w;
+
+    START(&w, 0);
+    at(&w, 0)->store_down = true;
+    for (int64_t ms = 4200; ms < 8000; ms += 1000) {
+        world_signal(at(&w, ms), SIGSTOP);
+        world_signal(at(&w, ms + 900), SIGCONT);
+    }
+    EXPECT(&w, "5100 CONT tree\n"
+               "6100 CONT tree\n"
+               "7100 TERM all\n"
+               "7100 CONT all\n"
+               "7100 say at risk\n"
+               "7100 CONT tree\n"
+               "8100 CONT tree\n"
+               "9500 KILL all\n"
+               "9500 say lost\n"
+               "9500 release: lost, 76\n");
+}
+
+TEST(a_tree_survives_if_ddblock_runs_briefly_before_sigterm_is_due_and_stops_again)
+{
+    struct world w;
+
+    START(&w, 0);
+    world_signal(at(&w, 2400), SIGSTOP);
+    world_signal(at(&w, 6900), SIGCONT);
+    world_signal(at(&w, 6940), SIGSTOP);
+    world_signal(at(&w, 7560), SIGCONT);
+    world_exit(at(&w, 15000), 0);
+    EXPECT(&w, "6900 CONT tree\n"
+               "7560 CONT tree\n"
+               "15000 release: succeeded, 0\n");
+}
+
 TEST(a_lock_that_is_lost_leaves_a_quarter_of_a_second_and_wakes_nothing)
 {
     struct world w;
