@@ -13,6 +13,15 @@
 /* The limit is higher than the number of options of all commands together. */
 enum { VALUES_MAX = 256 };
 
+/* Where a # begins a comment. */
+enum comments {
+    COMMENTS_NONE,
+    COMMENTS_AFTER_BLANK,
+    /* Also after a no-break space. That is only for paths, since a text such as "ticket #4" may
+     * have one on purpose. */
+    COMMENTS_AFTER_ANY_SPACE,
+};
+
 static char *values[VALUES_MAX];
 static size_t value_count;
 
@@ -43,11 +52,23 @@ static size_t trimmed_size(const char *text, size_t size)
     }
 }
 
-/* Returns the offset at which a comment begins, or size if there is no comment. */
-static size_t comment_at(const char *text, size_t size)
+/* Skips blanks and no-break spaces. */
+static const char *skip_spaces(const char *text)
 {
-    for (size_t i = 0; i < size; i++) {
-        if (text[i] == '#' && (i == 0 || is_blank(text[i - 1]))) {
+    text += strspn(text, " \t");
+    while (strncmp(text, "\xC2\xA0", 2) == 0) {
+        text += 2 + strspn(text + 2, " \t");
+    }
+    return text;
+}
+
+/* Returns the offset at which a comment begins, or size if there is no comment. */
+static size_t comment_at(const char *text, size_t size, enum comments comments)
+{
+    for (size_t i = 0; i < size && comments != COMMENTS_NONE; i++) {
+        if (text[i] == '#' &&
+            (i == 0 || is_blank(text[i - 1]) ||
+             (comments == COMMENTS_AFTER_ANY_SPACE && trimmed_size(text, i) < i))) {
             return i;
         }
     }
@@ -55,15 +76,19 @@ static size_t comment_at(const char *text, size_t size)
 }
 
 /* If the whole text is in quotes, returns its size including them; otherwise 0. */
-static size_t quoted_size(const char *text, size_t size, bool may_have_comment)
+static size_t quoted_size(const char *text, size_t size, enum comments comments)
 {
     const char *closing = size > 1 && (text[0] == '"' || text[0] == '\'')
                               ? memchr(text + 1, text[0], size - 1)
                               : NULL;
     size_t quoted = closing != NULL ? (size_t)(closing - text) + 1 : 0;
-    size_t rest = quoted + strspn(text + quoted, " \t");
+    const char *end = text + quoted;
+    const char *rest =
+        comments == COMMENTS_AFTER_ANY_SPACE ? skip_spaces(end) : end + strspn(end, " \t");
 
-    return quoted > 0 && (rest >= size || (may_have_comment && text[rest] == '#')) ? quoted : 0;
+    return quoted > 0 && (rest >= text + size || (comments != COMMENTS_NONE && *rest == '#'))
+               ? quoted
+               : 0;
 }
 
 /* Returns true, with a warning, if the value must be taken literally because cleaning it up would
@@ -104,47 +129,42 @@ static void tell_semicolon(const struct option *option, bool is_path, const char
     }
 }
 
-/* Does all that value_read does, except that it keeps leading no-break spaces. */
-static bool clean(const struct option *option, bool is_path, const char *text,
-                  bool may_have_comment, const char **ret_value, ddblock_error *error)
+/* Returns the text without its quotes, its comment and trailing white space. */
+static struct bytes content_of(const char *text, enum comments comments)
+{
+    size_t size = trimmed_size(text, strlen(text));
+    size_t quoted = quoted_size(text, size, comments);
+
+    return quoted > 0 ? bytes_from(text + 1, quoted - 2)
+                      : bytes_from(text, trimmed_size(text, comment_at(text, size, comments)));
+}
+
+/* Replaces *value with a copy of content, in which "~/" is expanded, unless *value must be taken
+ * literally. Returns false if memory runs out. */
+static bool replace(const struct option *option, bool is_path, struct bytes content,
+                    const char **value)
 {
     const char *home = getenv("HOME");
-    size_t size = trimmed_size(text, strlen(text));
-    size_t quoted = quoted_size(text, size, may_have_comment);
-    const char *start = text + (quoted > 0 ? 1 : 0);
-    char *value = NULL;
+    const char *start = (const char *)content.data;
+    size_t size = content.size;
+    char *copy = NULL;
 
-    if (quoted > 0) {
-        size = quoted - 2;
-    } else if (may_have_comment) {
-        size = trimmed_size(text, comment_at(text, size));
-        tell_semicolon(option, is_path, text, size);
-    }
     if (!is_path || strncmp(start, "~/", 2) != 0 || home == NULL || home[0] != '/') {
         home = "";
     } else {
         start++;
         size--;
     }
-    if ((home[0] == '\0' && size == strlen(text)) || stays_whole(option, is_path, text)) {
-        *ret_value = text;
+    if ((home[0] == '\0' && bytes_equal(content, bytes_from_string(*value))) ||
+        stays_whole(option, is_path, *value)) {
         return true;
     }
-    if (value_count == VALUES_MAX || asprintf(&value, "%s%.*s", home, (int)size, start) < 0) {
-        (void)status_set(error, DDBLOCK_NO_MEMORY, "out of memory");
+    if (value_count == VALUES_MAX || asprintf(&copy, "%s%.*s", home, (int)size, start) < 0) {
         return false;
     }
-    values[value_count++] = value;
-    *ret_value = value;
+    values[value_count++] = copy;
+    *value = copy;
     return true;
-}
-
-static const char *skip_no_break_spaces(const char *text)
-{
-    while (strncmp(text, "\xC2\xA0", 2) == 0) {
-        text += 2 + strspn(text + 2, " \t");
-    }
-    return text;
 }
 
 static bool names_key(const struct option *option)
@@ -156,17 +176,28 @@ bool value_read(const struct option *option, const char *text, bool from_file,
                 const char **ret_value, ddblock_error *error)
 {
     bool is_path = option->argument != NULL && strcmp(option->argument, "PATH") == 0;
-    const char *rest = from_file ? skip_no_break_spaces(text) : text;
-    const char *with_spaces = NULL;
+    struct bytes content = content_of(text, from_file ? COMMENTS_AFTER_BLANK : COMMENTS_NONE);
+    const char *value = text;
+    bool ok;
 
-    if (!clean(option, is_path, text, from_file, &with_spaces, error)) {
+    if (from_file && (const char *)content.data == text) { /* it is not in quotes */
+        tell_semicolon(option, is_path, text, content.size);
+    }
+    ok = replace(option, is_path, content, &value);
+    /* Up to version 0.10.0, that was the value, with any no-break spaces before it or before a #.
+     * They go in a second step, since a key, a lock or a file may have got its name that way. */
+    if (ok && from_file && !names_key(option)) {
+        struct bytes pasted = content_of(skip_spaces(text),
+                                         is_path ? COMMENTS_AFTER_ANY_SPACE : COMMENTS_AFTER_BLANK);
+
+        if (!bytes_equal(pasted, content)) {
+            ok = replace(option, is_path, pasted, &value);
+        }
+    }
+    if (!ok) {
+        (void)status_set(error, DDBLOCK_NO_MEMORY, "out of memory");
         return false;
     }
-    /* Up to version 0.10.0, leading no-break spaces were part of the value. They stay where a
-     * table's key, a lock or a file may have got its name that way. */
-    if (rest == text || names_key(option) || stays_whole(option, is_path, with_spaces)) {
-        *ret_value = with_spaces;
-        return true;
-    }
-    return clean(option, is_path, rest, from_file, ret_value, error);
+    *ret_value = value;
+    return true;
 }

@@ -245,7 +245,8 @@ END
 @test "no-break spaces around a name or a value are blanks" {
     local text token=0
     cd "$BATS_TEST_TMPDIR"
-    for text in 'file = locks' 'file =_locks' '_file_=_ _"locks"_' $'_\n_# mine\nfile =_locks # of the night'; do
+    for text in 'file = locks' 'file =_locks' '_file_=_ _"locks"_' $'_\n_# mine\nfile =_locks # of the night' \
+        'file_=_locks_#_mine' 'file = "locks"_# mine'; do
         echo "${text//_/$NO_BREAK_SPACE}" >"$DDBLOCK_CONFIG"
         run -0 "$DDBLOCK" run "$LOCK" -- printenv DDBLOCK_FENCING_TOKEN
         [ "$output" = $((++token)) ]
@@ -263,6 +264,14 @@ END
         [ "$output" = $((++token)) ]
         [[ $stderr == *'--file: '*'is taken literally'*'--sort: '*'is taken literally'* ]]
     done
+}
+
+@test "a # after a no-break space stays in the name of an existing lock file, and in a text" {
+    cd "$BATS_TEST_TMPDIR"
+    printf '%s\n' "file = locks$NO_BREAK_SPACE#1" "owner = ticket$NO_BREAK_SPACE#4" >"$DDBLOCK_CONFIG"
+    run -0 "$DDBLOCK" run --file "locks$NO_BREAK_SPACE#1" "$LOCK" -- true
+    run -0 --separate-stderr "$DDBLOCK" run "$LOCK" -- printenv DDBLOCK_FENCING_TOKEN DDBLOCK_OWNER
+    [ "${lines[*]}" = "2 ticket$NO_BREAK_SPACE#4" ]
 }
 
 @test "a leading no-break space stays in the names of a table's keys" {
