@@ -117,7 +117,8 @@ class _Group:
 
     def _is_answered(self) -> bool:
         with self._connection.mutex:
-            if not self._pointer:
+            # After some failures, another call of ddblock_group_wait would try the lock again.
+            if not self._pointer or self._status != native.PENDING:
                 return True
             self._status = lib.ddblock_group_wait(self._pointer, 0, self._error)
             lib.ddblock_group_current(self._pointer, self._current)

@@ -1,6 +1,9 @@
 """Locks in a process that has run out of descriptors or threads."""
 
-from support import PATIENCE, Python
+import os
+from typing import Callable
+
+from support import PATIENCE, ROOT, Program, Python
 
 import ddblock
 
@@ -51,6 +54,37 @@ def test_waiting_groups_leave_descriptors_for_the_program(python: Python) -> Non
         asyncio.run(main())
     """
     assert python(source, PRELUDE).ends_quietly() == "5050\n"
+
+
+def test_a_throttled_group_among_many_ends_at_its_timeout(
+    python: Python, start: Callable[..., Program], table: str
+) -> None:
+    emulator = os.environ["DDBLOCK_TEST_DYNAMODB_ENDPOINT"]
+    proxy = start("node", f"{ROOT}/test/support/fault-proxy.js", emulator)
+    endpoint = f"http://127.0.0.1:{proxy.line()}"
+    proxy.say("on UpdateItem 1+ refuse 400 match throttled")
+    assert proxy.line() == "ok"
+    source = f"""
+        import logging
+        logging.disable()
+        locks = ddblock.dynamodb({table!r}, endpoint={endpoint!r}, lease=600)
+        locks.lock("busy").acquire()
+
+        async def work(names, timeout):
+            async with locks.lock_all(names, timeout=timeout):
+                pass
+
+        async def main():
+            # These use up the descriptors that groups may have, so the next group is polled.
+            crowd = [asyncio.create_task(work(["busy"], 600)) for _ in range(8)]
+            try:
+                await asyncio.create_task(work(["free", "throttled"], 1))
+            except ddblock.Error as error:
+                print(error.status, locks.show("free").held, any(task.done() for task in crowd))
+
+        asyncio.run(main())
+    """
+    assert python(source, PRELUDE).ends_quietly() == "THROTTLED False False\n"
 
 
 def test_losses_calls_and_the_exit_need_no_new_thread(python: Python, table: str) -> None:
