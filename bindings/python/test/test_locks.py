@@ -485,6 +485,15 @@ def test_advice_does_not_suggest_milliseconds(table: str) -> None:
             locks.lock("a", timeout=0, take_over_wait=0).acquire()
 
 
+@pytest.mark.filterwarnings("error")
+def test_a_job_may_set_its_result_in_advance(caplog: pytest.LogCaptureFixture) -> None:
+    with ddblock.memory() as locks:
+        with locks.lock("job", once_per=86400) as held:
+            held.set_result("failed", 1)  # in case the next step raises
+        assert locks.show("job").job.runs[0].result == "succeeded"
+    assert not caplog.messages
+
+
 def test_runs_of_a_job_are_recorded() -> None:
     locks = ddblock.memory(owner="web1")
     held = locks.lock("job", every=60).acquire()
