@@ -13,6 +13,10 @@
 #include "base/thread.h"
 #include "base/waker.h"
 
+/* An answer that is this old by the wall clock is not recent, whatever the time since boot says.
+ * That time may stand still until a snapshot is restored, as by Lambda's SnapStart. */
+enum { LONG_AGO_MS = 60 * 1000 };
+
 struct provider {
     struct aws_settings *settings;
     provider_changed changed;
@@ -28,6 +32,7 @@ struct provider {
     bool wanted;
     struct instant wanted_at;
     struct refresh refresh;
+    int64_t answered_unix_ms;  /* when the source last answered, by the wall clock */
     enum provider_news news;   /* the result that provider_hear has not returned yet */
     struct credentials *fresh; /* for PROVIDER_CREDENTIALS */
     ddblock_error failure;     /* for PROVIDER_FAILURE */
@@ -82,6 +87,7 @@ static void take_answer(struct provider *provider, struct credentials *credentia
         provider->failure = *failure;
         provider->news = provider->fresh != NULL ? PROVIDER_CREDENTIALS : PROVIDER_FAILURE;
     }
+    provider->answered_unix_ms = clock_wall_ms();
     provider->wanted = false;
     if (provider->changed != NULL) {
         provider->changed(provider->changed_user);
@@ -188,7 +194,8 @@ bool provider_force(struct provider *provider, bool urgent)
 
     (void)pthread_mutex_lock(&provider->mutex);
     at = refresh_force_at(&provider->refresh, urgent);
-    if (provider->settings->may_inherit && !provider->forced) {
+    if ((provider->settings->may_inherit && !provider->forced) ||
+        clock_wall_ms() - provider->answered_unix_ms > LONG_AGO_MS) {
         at = clock_now();
     }
     provider->forced = true;

@@ -36,7 +36,8 @@ void provider_ask(struct provider *provider);
  * be asked. If the sources answered only a moment ago, an urgent call schedules the attempt for a
  * little later. A call that is not urgent then returns false, unless an attempt is already
  * pending. With may_inherit in the settings, the first call always asks at once, because the
- * credentials may be much older than the answer. */
+ * credentials may be much older than the answer. So does any call if the answer is over a minute
+ * old by the wall clock. */
 bool provider_force(struct provider *provider, bool urgent);
 
 /* True while a request from provider_ask() or provider_force() is pending. */

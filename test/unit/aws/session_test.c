@@ -316,6 +316,26 @@ TEST(keys_that_aws_refuses_are_replaced)
     aws_session_destroy(session, false);
 }
 
+/* Only the wall clock shows that a day has passed. */
+TEST(keys_are_replaced_at_once_after_a_snapshot_is_restored)
+{
+    struct fake_source *source = fake_source_create();
+    struct aws_session *session = opened_on(source, FAKE_ENVIRONMENT(NULL));
+
+    fake_source_give(source, "FIRST", 3600 * 1000, NULL);
+    fake_source_give(source, "SECOND", -1, NULL);
+    aws_session_ask(session);
+    assert_int_equal(settled(session, NULL), AWS_READY);
+    wall_ahead_s = 86400;
+    assert_true(aws_session_credentials_refused(session, 1, false));
+    assert_int_equal(settled(session, NULL), AWS_READY);
+    assert_int_equal(aws_session_generation(session), 2);
+    /* The new keys are recent by both clocks. */
+    assert_false(aws_session_credentials_refused(session, 2, false));
+    wall_ahead_s = 0;
+    aws_session_destroy(session, false);
+}
+
 /* The clock is behind while the keys come, so that the kernel's timer for their renewal is over at
  * once, and then steps over that time. */
 TEST(keys_are_renewed_before_they_expire)
