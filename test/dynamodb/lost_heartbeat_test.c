@@ -2,6 +2,8 @@
  * held on. */
 #include "dynamodb/life.h"
 
+#include <unistd.h>
+
 /* Loses heartbeats in the way that the command says; others get through. */
 static void lose_heartbeats(const char *emulator, const char *fault)
 {
@@ -80,5 +82,25 @@ TEST_ON_BOTH_EMULATORS(release_after_a_lost_heartbeat)
     fault_proxy_await(&life.table.proxy, "faults", 1);
     release(&life);
     expect_in_table(&life, DDBLOCK_ITEM_RELEASED, 1);
+    life_close(&life);
+}
+
+TEST_ON_BOTH_EMULATORS(ensure_gives_the_stores_cause_for_its_own_heartbeat)
+{
+    enum { WANTED_MS = 9900 }; /* nearly all of the default lease */
+    struct life life;
+
+    life_open(&life, *state, DDBLOCK_FAIL_OPEN, 0);
+    acquire(&life);
+    while (ddblock_lock_remaining_ms(life.lock) >= WANTED_MS) {
+        (void)usleep(10000);
+    }
+    tell(&life, "on UpdateItem 1 refuse 400");
+    tell(&life, "on UpdateItem 2+ refuse exceeded");
+    assert_int_equal(ddblock_lock_ensure(life.lock, WANTED_MS, NULL), DDBLOCK_THROTTLED);
+    assert_int_equal(ddblock_lock_ensure(life.lock, WANTED_MS, &life.error), DDBLOCK_THROTTLED);
+    assert_contains(life.error.message, "ProvisionedThroughputExceededException");
+    tell(&life, "clear");
+    release(&life);
     life_close(&life);
 }
