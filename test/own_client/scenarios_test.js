@@ -1,0 +1,222 @@
+/* scenarios_test.js - when a lock of the program's own client is lost, and when it must be kept, on virtual time. */
+"use strict";
+
+const assert = require("assert");
+const test = require("node:test");
+
+const { Clock } = require("./clock.js");
+const { loadPackage } = require("./package.js");
+
+const LEASE_MS = 6000;
+const PERIOD_MS = 2000;
+const TOLERANT = { errorOnHeartbeatFailure: false };
+
+const host = { clock: new Clock(), random: () => 0.5 };
+const { FailOpen, Lock } = loadPackage(host);
+
+/* A client on a new clock. Its table is a mock, in which only the lock "busy" is held. */
+class Scenario
+{
+    clock = new Clock();
+    puts = [];
+    losses = []; /* the times of the "lost" events */
+    replyMs = 5; /* how long a put takes */
+    failure; /* the error that a put gets */
+
+    /** @param {object} [options] of the client */
+    constructor(options)
+    {
+        const dynamodb = {
+            get: ({ Key }, done) => done(null, Key.id === "busy" ? { Item: { fencingToken: 1, leaseDurationMs: 600000 } } : {}),
+            put: (request, done) =>
+            {
+                this.puts.push(request);
+                this.clock.setTimeout(() => done(this.failure), this.replyMs);
+            },
+            delete: assert.fail
+        };
+
+        host.clock = this.clock;
+        this.client = new FailOpen({
+            dynamodb, lockTable: "locks", partitionKey: "id", leaseDurationMs: LEASE_MS, heartbeatPeriodMs: PERIOD_MS, ...options
+        });
+    }
+
+    /** @param {object} [options] of the acquisition */
+    async acquire(options = {})
+    {
+        const acquiring = this.client.acquireLock("a", options);
+
+        await this.clock.pass(this.replyMs);
+        return acquiring;
+    }
+
+    /** @param {import("events").EventEmitter} lock */
+    listenTo(lock)
+    {
+        return lock.on("lost", () => this.losses.push(this.clock.nowMs));
+    }
+
+    /** Lets the table answer promptly again, and checks that the lock is still held much later.
+     * @param {{ held: boolean }} lock */
+    async assertKept(lock)
+    {
+        this.replyMs = 5;
+        this.failure = undefined;
+        await this.clock.pass(3 * LEASE_MS);
+        assert.deepStrictEqual(this.losses, []);
+        assert(lock.held);
+    }
+}
+
+test("withLock starts no work if the reply comes after the lease, and releases the lock", async () =>
+{
+    const s = new Scenario();
+
+    s.replyMs = LEASE_MS + 1;
+    const working = s.client.withLock("a", () => assert.fail("the work has started"));
+
+    await Promise.all([assert.rejects(working, { code: "LockLost", id: "a" }), s.clock.pass(3 * LEASE_MS)]);
+    assert.deepStrictEqual(s.puts.map(put => put.Item.leaseDurationMs), [LEASE_MS, 1]);
+});
+
+test("acquireLock yields a lock whose lease is shorter than a put", async () =>
+{
+    const s = new Scenario({ leaseDurationMs: 2, heartbeatPeriodMs: 0 });
+
+    assert.strictEqual((await s.acquire({ waitMs: 3000 })).fencingToken, 1);
+    assert.strictEqual(s.puts.length, 1);
+});
+
+test("a listener hears of a hanging heartbeat when the lease ends, and so does ensure", async () =>
+{
+    const s = new Scenario();
+    const lock = s.listenTo(await s.acquire());
+
+    s.replyMs = Infinity;
+    await s.clock.pass(LEASE_MS - 100);
+    assert.deepStrictEqual(s.losses, []);
+    const ensuring = assert.rejects(lock.ensure(1000), { code: "LockLost" });
+
+    await s.clock.pass(100);
+    assert.strictEqual(s.losses.length, 1);
+    assert(s.losses[0] <= LEASE_MS);
+    await ensuring;
+});
+
+test("a reply after the loss does not revive the lock, but its guid serves the release", async () =>
+{
+    const s = new Scenario();
+    const lock = s.listenTo(await s.acquire());
+
+    s.replyMs = LEASE_MS - 1000;
+    await s.clock.pass(3 * LEASE_MS);
+    assert.deepStrictEqual([s.losses.length, s.puts.length, lock.remainingMs], [1, 2, 0]);
+    await Promise.all([lock.release(), s.clock.pass(s.replyMs)]);
+    assert.strictEqual(s.puts[2].ExpressionAttributeValues[":guid"], s.puts[1].Item.guid);
+});
+
+test("acquireLocks fails if a heartbeat of its first lock hangs", async () =>
+{
+    const s = new Scenario();
+    let failure;
+
+    s.client.acquireLocks(["a", "busy"], { waitMs: Infinity }).catch(error => (failure = error));
+    s.replyMs = Infinity;
+    await s.clock.pass(PERIOD_MS + 100);
+    s.replyMs = 5;
+    await s.clock.pass(LEASE_MS);
+    assert.deepStrictEqual([failure?.code, failure?.id], ["LockLost", "a"]);
+});
+
+for (const hadListener of [false, true])
+{
+    test(`a late heartbeat keeps a lock that ${hadListener ? "no longer has a" : "has no"} listener`, async () =>
+    {
+        const s = new Scenario();
+        const lock = await s.acquire();
+
+        if (hadListener)
+        {
+            s.listenTo(lock);
+        }
+        s.replyMs = 2 * LEASE_MS;
+        await s.clock.pass(PERIOD_MS);
+        lock.removeAllListeners("lost");
+        await s.assertKept(lock);
+    });
+}
+
+for (const [when, startMs] of [["between heartbeats", PERIOD_MS / 2], ["during a heartbeat", PERIOD_MS]])
+{
+    test(`a lock survives an event loop that is blocked ${when}`, async () =>
+    {
+        const s = new Scenario();
+        const lock = s.listenTo(await s.acquire());
+
+        s.replyMs = 200;
+        await s.clock.pass(startMs);
+        s.clock.nowMs += 2 * LEASE_MS;
+        await s.clock.pass(s.replyMs);
+        await s.assertKept(lock);
+    });
+}
+
+test("a lock that is made from another's _config survives a slow first heartbeat", async () =>
+{
+    const s = new Scenario({ heartbeatPeriodMs: 0 });
+    const lock = s.listenTo(new Lock({ ...(await s.acquire())._config, heartbeatPeriodMs: 500 }));
+
+    s.replyMs = 3000;
+    await s.clock.pass(500);
+    await s.assertKept(lock);
+});
+
+test("a lock survives if its watchdog is touched again within the lease", async () =>
+{
+    const s = new Scenario({ watchdogMs: 1500 });
+    const lock = s.listenTo(await s.acquire());
+
+    await s.clock.pass(LEASE_MS - 1000);
+    assert.strictEqual(s.puts.length, 1);
+    lock.touch();
+    await s.clock.pass(PERIOD_MS);
+    assert.deepStrictEqual(s.losses, []);
+    assert(lock.held);
+});
+
+test("a tolerant lock leaves time to stop in an outage", async () =>
+{
+    const s = new Scenario({ ...TOLERANT, heartbeatPeriodMs: LEASE_MS / 2 });
+
+    s.listenTo(await s.acquire());
+    s.failure = { code: "InternalServerError", statusCode: 500 };
+    await s.clock.pass(LEASE_MS - 2000);
+    assert.strictEqual(s.losses.length, 1);
+});
+
+test("a tolerant lock outlasts ten lost replies", async () =>
+{
+    const s = new Scenario({ ...TOLERANT, leaseDurationMs: 60000 });
+    const lock = s.listenTo(await s.acquire());
+
+    s.failure = { code: "ECONNRESET" };
+    await s.clock.pass(10.5 * PERIOD_MS);
+    await s.assertKept(lock);
+    /* Each heartbeat was applied, so the next one must expect its guid. */
+    assert.deepStrictEqual(s.puts.slice(1).map(put => put.ExpressionAttributeValues[":guid"]),
+        s.puts.slice(0, -1).map(put => put.Item.guid));
+});
+
+for (const [heartbeatPeriodMs, replyMs] of [[100, 1], [30, 60]])
+{
+    test(`a lease of 100 ms is not lost with a period of ${heartbeatPeriodMs} ms and replies after ${replyMs} ms`, async () =>
+    {
+        const s = new Scenario({ leaseDurationMs: 100, heartbeatPeriodMs });
+
+        s.replyMs = replyMs;
+        s.listenTo(await s.acquire());
+        await s.clock.pass(3000);
+        assert.deepStrictEqual(s.losses, []);
+    });
+}

@@ -1,0 +1,91 @@
+/* stubs_test.js - users' unit tests keep working if they replace Node's timers, clock or random bytes. */
+"use strict";
+
+const assert = require("assert");
+const { execFileSync } = require("child_process");
+const path = require("path");
+const test = require("node:test");
+
+const { ROOT } = require("../support/tool.js");
+
+/* open loads the package only when it is called, so a program chooses whether its stubs come first. */
+const PRELUDE = `
+    const { mock } = require("node:test");
+    const succeed = (_, done) => Promise.resolve().then(() => done(null, {}));
+    const open = (methods, options) => new (require(${JSON.stringify(path.join(ROOT, "bindings", "node"))}).FailOpen)({
+        dynamodb: { get: succeed, put: succeed, delete: succeed, ...methods },
+        lockTable: "locks", partitionKey: "id", leaseDurationMs: 10000, ...options
+    });
+    let nowMs = 0;
+
+    function useFakeTimers()
+    {
+        mock.timers.enable();
+        performance.now = () => nowMs;
+    }
+
+    function jump(ms)
+    {
+        for (const endMs = nowMs + ms; nowMs < endMs;)
+        {
+            nowMs += 10;
+            mock.timers.tick(10);
+        }
+    }`;
+
+/** Runs the body of an async function in a new process, which must end by itself.
+ * @param {string} body @param {string} expected its output */
+function assertPrints(body, expected)
+{
+    const words = ["--no-warnings", "-e", `${PRELUDE} (async () => { ${body} })();`];
+
+    assert.strictEqual(execFileSync(process.execPath, words, { encoding: "utf8", timeout: 60000 }), expected);
+}
+
+test("a jump past a dead holder's lease yields the lock after one put", () => assertPrints(`
+    const Item = { fencingToken: 1, leaseDurationMs: 10000, guid: Buffer.alloc(64), owner: "dead" };
+    const put = mock.fn(succeed);
+    const client = open({ get: (_, done) => done(null, { Item }), put });
+
+    useFakeTimers();
+    const acquiring = client.acquireLock("a", { waitMs: 30000 });
+
+    jump(60000);
+    console.log((await acquiring).fencingToken, put.mock.callCount());`, "2 1\n"));
+
+for (const [when, first] of [["before", ""], ["after", "open();"]])
+{
+    test(`a jump loses no lock if the fake timers come ${when} the package`, () => assertPrints(`
+        ${first}
+        useFakeTimers();
+        const put = mock.fn(succeed);
+        const lock = await open({ put }, { heartbeatPeriodMs: 1000 }).acquireLock("a");
+
+        lock.on("lost", () => console.log("lost"));
+        jump(60000);
+        await lock.release();
+        console.log(put.mock.callCount());`, "3\n"));
+}
+
+test("fake timers that stand still for longer than the lease lose no lock", () => assertPrints(`
+    const client = open({}, { leaseDurationMs: 100, heartbeatPeriodMs: 30 });
+    const slept = new Promise(resolve => setTimeout(resolve, 1500));
+
+    mock.timers.enable();
+    (await client.acquireLock("a")).on("lost", () => console.log("lost"));
+    await slept;
+    console.log("slept");`, "slept\n"));
+
+test("a heartbeat that is never answered does not keep the process", () => assertPrints(`
+    const put = (request, done) => (request.ExpressionAttributeValues ? console.log("heartbeat") : done());
+    const lock = await open({ put }, { heartbeatPeriodMs: 30 }).acquireLock("a");
+
+    lock.on("lost", () => console.log("lost"));`, "heartbeat\n"));
+
+test("withLock runs its work if the clock returns nothing", () => assertPrints(`
+    performance.now = () => {};
+    console.log(await open().withLock("a", () => "worked"));`, "worked\n"));
+
+test("the guid is what randomBytes returns", () => assertPrints(`
+    require("crypto").randomBytes = size => Buffer.alloc(size, 7);
+    open({ put: ({ Item }) => console.log(Item.guid.equals(Buffer.alloc(64, 7))) }).acquireLock("a");`, "true\n"));
