@@ -2,6 +2,7 @@
 "use strict";
 
 const assert = require("assert");
+const { EventEmitter, once } = require("events");
 const fs = require("fs");
 const path = require("path");
 const test = require("node:test");
@@ -139,16 +140,32 @@ test("what the npm package takes is taken", async () =>
     new FailOpen({ ...OPEN, leaseDurationMs: 0 });
 });
 
+/* Releases a lock of the npm package just after a heartbeat. If one were under way, the release would have an outdated guid,
+ * or the heartbeat would undo it. */
+async function releaseBetweenHeartbeats(lock, puts)
+{
+    await once(puts, "answered");
+    await promisify(lock.release.bind(lock))();
+}
+
 test("the npm package and the drop-in wait for each other", async () =>
 {
-    const config = { ...OPEN, leaseDurationMs: 1500, retryCount: 0 };
-    const theirs = new NpmPackage.FailOpen({ ...config, heartbeatPeriodMs: 300 });
-    const ours = new FailOpen({ ...config, heartbeatPeriodMs: 300 });
+    const puts = new EventEmitter();
+    const watched = support.documentClient();
+
+    watched.put = (request, done) => dynamodb.put(request, (error, data) =>
+    {
+        done(error, data);
+        puts.emit("answered");
+    });
+    const config = { ...OPEN, leaseDurationMs: 6000, heartbeatPeriodMs: 300, retryCount: 0 };
+    const theirs = new NpmPackage.FailOpen({ ...config, dynamodb: watched });
+    const ours = new FailOpen(config);
     const acquireTheirs = promisify(theirs.acquireLock.bind(theirs));
     const held = await acquireTheirs("both");
 
     await assert.rejects(ours.acquireLock("both"), { code: "FailedToAcquireLock" });
-    await promisify(held.release.bind(held))();
+    await releaseBetweenHeartbeats(held, puts);
     const lock = await ours.acquireLock("both");
     assert.strictEqual(lock.fencingToken, 2);
     await assert.rejects(acquireTheirs("both"), { code: "FailedToAcquireLock" });
@@ -156,7 +173,7 @@ test("the npm package and the drop-in wait for each other", async () =>
     await lock.release();
     const last = await acquireTheirs("both");
     assert.strictEqual(last.fencingToken, 3);
-    await promisify(last.release.bind(last))(); /* its heartbeats would keep this process */
+    await releaseBetweenHeartbeats(last, puts); /* its heartbeats would keep this process */
 });
 
 test("the example of its README, with nothing but the require line changed", async () =>

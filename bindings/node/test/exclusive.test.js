@@ -15,7 +15,7 @@ function open(t)
 {
     const client = new FailOpen({
         dynamodb: support.documentClient(), lockTable: "locks", partitionKey: "id", leaseDurationMs: 60000,
-        heartbeatPeriodMs: 500
+        heartbeatPeriodMs: 3000 /* Breaking a lock takes two requests between heartbeats. */
     });
 
     t.after(() => client.close());

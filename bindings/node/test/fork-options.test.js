@@ -94,10 +94,10 @@ function casesOfTheLimit(hold)
         },
         "a loss before the limit is an error, and cancels lockExpired": async () =>
         {
-            const held = await hold({ maximumDurationMs: 6000 }, ["lockExpired", "error"]);
+            const held = await hold({ maximumDurationMs: 10000 }, ["lockExpired", "error"]);
 
             await held.remove();
-            await support.sleep(7000);
+            await support.sleep(11000);
             await assertLoss(held, ["error"]);
         },
         "0 is no limit": async () => assertKept(await hold({ maximumDurationMs: 0 }, ["lockExpired"])),

@@ -47,9 +47,9 @@ support.together("what takes its time", {
 
         await lock.ensure(1000);
         assert.deepStrictEqual((await support.item("locks", { id: "ensured" })).guid, before.guid);
-        await support.sleep(1000);
-        await lock.ensure(19500);
-        assert(lock.remainingMs > 18000);
+        await support.sleep(5000); /* This leaves less than 15 s. */
+        await lock.ensure(15000);
+        assert(lock.remainingMs > 15000);
         assert.notDeepStrictEqual((await support.item("locks", { id: "ensured" })).guid, before.guid);
         await assert.rejects(lock.ensure(20001), { code: "ValidationException" });
         await lock.release();
@@ -74,7 +74,7 @@ support.together("what takes its time", {
         const proxy = await support.startProxy();
         const client = new FailOpen({
             ...OPEN, dynamodb: support.documentClient(proxy.endpoint),
-            leaseDurationMs: 3000, heartbeatPeriodMs: 500
+            leaseDurationMs: 9000, heartbeatPeriodMs: 500
         });
         const lock = await client.acquireLock("risky");
         const risk = events.once(lock, "at-risk");

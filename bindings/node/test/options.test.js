@@ -12,7 +12,7 @@ const path = require("path");
 const test = require("node:test");
 
 const support = require("./support.js");
-const { FailOpen } = require(support.PACKAGE);
+const { FailOpen, memoryStore } = require(support.PACKAGE);
 
 const dynamodb = support.documentClient();
 const OPEN = { dynamodb, lockTable: "locks", partitionKey: "id", leaseDurationMs: 20000 };
@@ -201,20 +201,16 @@ support.together("what takes its time", {
     },
     "pollPeriodMs": async () =>
     {
-        const proxy = await support.startProxy();
-        const held = await new FailOpen(OPEN).acquireLock("polled");
-        const controller = new AbortController();
-        const waiting = new FailOpen({
-            ...OPEN, dynamodb: support.documentClient(proxy.endpoint), pollPeriodMs: 50
-        }).acquireLock("polled", { signal: controller.signal });
+        /* Each poll waits for the last one's reply, so on a busy emulator this would measure the emulator. */
+        const config = { store: memoryStore(), leaseDurationMs: 600000 };
+        const held = await new FailOpen(config).acquireLock("polled");
+        const client = new FailOpen({ ...config, pollPeriodMs: 50 });
 
-        await support.sleep(3000);
-        const count = Number(await proxy.tell("count *"));
-        assert(count > 10, `${count} requests`); /* by default there were seven */
-        controller.abort();
-        await assert.rejects(waiting, { name: "AbortError" });
+        await assert.rejects(client.acquireLock("polled", { signal: AbortSignal.timeout(6000) }), { name: "TimeoutError" });
+        const count = Number(client.metrics.match(/^ddblock_requests_total\{kind="read"\} (\d+)$/m)[1]);
+
+        assert(count > 20, `${count} reads`); /* The default period would be 5 s. */
         await held.release();
-        proxy.stop();
     },
     "waitMs, instead of retryCount": async () =>
     {
@@ -254,11 +250,11 @@ support.together("what takes its time", {
     "watchdogMs, without touch": async () =>
     {
         const client = new FailOpen({
-            ...OPEN, leaseDurationMs: 3000, heartbeatPeriodMs: 300, watchdogMs: 1500
+            ...OPEN, leaseDurationMs: 10000, heartbeatPeriodMs: 300, watchdogMs: 1500
         });
         const [touched, forgotten] =
             await Promise.all(["touched", "forgotten"].map(id => client.acquireLock(id)));
-        const touching = setInterval(() => touched.touch(), 100);
+        const touching = setInterval(() => touched.touch(), 100).unref();
         await events.once(forgotten, "lost");
         assert(touched.held);
         clearInterval(touching);
@@ -267,14 +263,14 @@ support.together("what takes its time", {
     "maxHoldMs": async () =>
     {
         const lock = await new FailOpen({
-            ...OPEN, leaseDurationMs: 2000, heartbeatPeriodMs: 200, maxHoldMs: 500
+            ...OPEN, leaseDurationMs: 8000, heartbeatPeriodMs: 200, maxHoldMs: 500
         }).acquireLock("for too long");
         await events.once(lock, "lost");
         assert(!lock.held);
     },
     "heartbeatPeriodMs of none: lost at the end of the lease, without an error": async () =>
     {
-        const lock = await new FailOpen({ ...OPEN, leaseDurationMs: 1000 }).acquireLock("no heartbeats");
+        const lock = await new FailOpen({ ...OPEN, leaseDurationMs: 8000 }).acquireLock("no heartbeats");
         const errors = [];
         lock.on("error", error => errors.push(error));
         const keeper = setTimeout(() => {}, 60000); /* the lock keeps no process */

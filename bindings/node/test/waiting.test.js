@@ -110,7 +110,10 @@ test("an acquisition that is given up when it has just been acquired is waited f
             {
                 client.acquireLock("late", { signal: controller.signal })
                     .then(() => console.log("acquired"), error => console.log(error.name));
-                for (const end = Date.now() + 3000; Date.now() < end;);
+                while (!/^ddblock_acquisitions_total 2$/m.test(client.metrics))
+                {
+                    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+                }
                 controller.abort();
             });`;
     const { out } = await support.run(program);
