@@ -182,6 +182,23 @@ describe("a wait whose keys have expired", { skip: !ENDPOINT, concurrency: true 
         assert.equal(output.match(/no new credentials/g).length, 1, output);
     });
 
+    it("is not called busy if its time ends while the source is still being asked", async t =>
+    {
+        const options = "--quiet --conflict-exit-code 0 --wait 12s --lease 5m --heartbeat 1s --also b";
+        const { standby } = await startStandby(t, "STS", "silence", options, "b");
+        const { status, output } = await standby.ended;
+
+        assert.equal(status, 69, output);
+    });
+
+    it("reports a loss if they stay expired for the lease of its first lock", async t =>
+    {
+        const { standby } = await startStandby(t, "STS", 503, "--quiet --also b", "b");
+        const { status, output } = await standby.ended;
+
+        assert.equal(status, 76, output);
+    });
+
     it("says so also if it is a writer that has its first slot", async t =>
     {
         const { standby } = await startStandby(t, "STS", 503, "--quiet --limit 2 --exclusive --lease 5m", "a/2");
