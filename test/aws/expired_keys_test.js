@@ -142,7 +142,9 @@ async function startStandby(t, name, outage, options, paused = "a")
     return { source, standby, resume: () => direct.ddblock(`resume --table ${table} ${paused}`).ended };
 }
 
-describe("a wait whose keys have expired", { skip: !ENDPOINT, concurrency: true }, () =>
+/* Every standby polls through this process and one emulator. With all of them at once on a busy machine, a release can
+ * wait there for longer than the eight seconds that the tool gives it (RELEASE_MS_MAX in cli/lock/release.c). */
+describe("a wait whose keys have expired", { skip: !ENDPOINT, concurrency: 6 }, () =>
 {
     for (const name of Object.keys(SOURCES))
     {

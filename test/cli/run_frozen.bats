@@ -31,10 +31,17 @@ freeze_job() {
     wait_until is_stopped "$(<one)"
 }
 
+# A heartbeat may have been under way when ddblock was stopped. If ddblock continued at once, the reply could leave it
+# just so much of the lease that SIGTERM is due, before a slow keeper has reported the freeze.
+continue_after_lease() {
+    sleep 4
+    kill -CONT "$pid"
+}
+
 @test "a process that becomes a daemon after a freeze is left alone" {
     freeze_job '(setsid ./serve daemon & until [ -s daemon ]; do sleep 0.05; done; exec ./serve one); ./serve two'
     wait_until is_stopped "$(<daemon)"
-    kill -CONT "$pid"
+    continue_after_lease
     wait_until err_has "is held again"
     kill -TERM "$(<one)"
     wait_until test -s two
@@ -53,7 +60,7 @@ freeze_job() {
     wait_until err_has "ddblock was killed"
     kill -STOP "$pid"
     wait_until is_stopped "$(<daemon)"
-    kill -CONT "$pid"
+    continue_after_lease
     wait_until grep -q '^State:.S' "/proc/$(<daemon)/status"
 }
 
