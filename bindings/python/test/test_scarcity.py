@@ -76,7 +76,7 @@ def test_a_throttled_group_among_many_ends_at_its_timeout(
 
         async def main():
             # These use up the descriptors that groups may have, so the next group is polled.
-            crowd = [asyncio.create_task(work(["busy"], 600)) for _ in range(8)]
+            crowd = [asyncio.create_task(work(["busy", "other"], 600)) for _ in range(8)]
             try:
                 await asyncio.create_task(work(["free", "throttled"], 1))
             except ddblock.Error as error:
