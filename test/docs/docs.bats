@@ -162,6 +162,13 @@ measured() {
     done <"$BATS_TEST_TMPDIR/commands"
 }
 
+@test "test/README.md: the commands of the simulator for Node.js" {
+    block test/README.md 'own_client/simulate.js' | sed 's/20000/20/' >commands
+    cd "$ROOT"
+    run -0 bash -e "$BATS_TEST_TMPDIR/commands"
+    [[ $output == *'0 of 20 seeds broke a promise'*'ms: P starts'* ]]
+}
+
 @test "migrating-from-node.md: the program and the command, one after the other on one lock" {
     use_own_account
     ddblock table create --partition-key mylocks locks

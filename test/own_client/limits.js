@@ -1,0 +1,87 @@
+/* limits.js - the only exemptions from the checker's promises. Each is a limit that the manual states. */
+"use strict";
+
+const { OVERDUE_MS, PROMISES } = require("./promises.js");
+
+/** @typedef {import("./checker.js").Subject} Subject */
+
+/** @param {Subject} subject */
+function exchangesOf({ program, id })
+{
+    return program.exchanges.filter(exchange => id === undefined || exchange.id === id);
+}
+
+/** Returns the last write that the program knows to have succeeded.
+ * @param {Subject} subject */
+function lastSuccess(subject)
+{
+    return exchangesOf(subject).findLast(({ kind, succeededMs }) => kind !== "read" && succeededMs !== undefined);
+}
+
+/** True if that write's reply came so late that the next heartbeat cannot become overdue within the lease.
+ * @param {Subject} subject */
+function hadLateReply(subject)
+{
+    const { leaseDurationMs, heartbeatPeriodMs } = subject.program.options;
+    const { sentMs, succeededMs } = lastSuccess(subject);
+
+    return succeededMs + heartbeatPeriodMs + OVERDUE_MS > sentMs + leaseDurationMs;
+}
+
+/** True if the heartbeat after that write was withheld.
+ * @param {Subject} subject */
+function hasReachedMaxHold(subject)
+{
+    const { maxHoldMs, heartbeatPeriodMs } = subject.program.options;
+    const acquisition = exchangesOf(subject).findLast(({ kind }) => kind === "acquisition");
+    const last = lastSuccess(subject);
+
+    return maxHoldMs > 0 && last === exchangesOf(subject).at(-1) &&
+        last.succeededMs + heartbeatPeriodMs > acquisition.succeededMs + maxHoldMs;
+}
+
+/** True if a request hangs that a call waits for. After "lost", the release must not wait for a heartbeat.
+ * @param {Subject} subject */
+function awaitsHangingRequest(subject)
+{
+    const hasEmittedLost = subject.wasTold && subject.program.style.hearsBy === "lost";
+
+    return exchangesOf(subject).some(({ kind, fate }) => fate.startsWith("hanging") && (kind === "release" || !hasEmittedLost));
+}
+
+/** @type {{ name: string, promises: string[], applies: (subject: Subject) => boolean }[]} */
+const LIMITS = [
+    {
+        name: "after a late reply, acquireLock and acquireLocks can yield an expired lock",
+        promises: [PROMISES.startsHeld],
+        applies: hold => hold.program.style.call !== "withLock" && hadLateReply(hold)
+    },
+    {
+        name: "after a late reply, lost waits until the next heartbeat fails or has hung for a second",
+        promises: [PROMISES.lostInTime],
+        applies: hadLateReply
+    },
+    {
+        name: "after maxHoldMs, lost can come a heartbeat period late, also for a lock that acquireLocks has yet to yield",
+        promises: [PROMISES.lostInTime, PROMISES.startsHeld],
+        applies: hasReachedMaxHold
+    },
+    {
+        name: "a late heartbeat can revive a lock whose signal has fired",
+        promises: [PROMISES.staysLost],
+        applies: hold => hold.program.style.hearsBy === "signal" && exchangesOf(hold).some(({ fate }) => fate.startsWith("late"))
+    },
+    {
+        name: "a hanging request holds up its call, in spite of waitMs and the abort signal",
+        promises: [PROMISES.callsEnd],
+        applies: awaitsHangingRequest
+    },
+    {
+        name: "if the SDK repeats an acquisition that was applied, the lock seems busy",
+        promises: [PROMISES.busyIsTrue],
+        applies: subject => exchangesOf(subject).some(({ kind, fate, wasApplied }) =>
+            kind === "acquisition" && fate === "repeated by the SDK" && wasApplied)
+    }
+];
+
+module.exports = { LIMITS };

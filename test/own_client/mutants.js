@@ -1,0 +1,129 @@
+/* mutants.js - the planted bugs that the simulator must find, each by the promise that it breaks. */
+"use strict";
+
+const { PROMISES } = require("./promises.js");
+
+/** @type {(import("./package.js").Change & { name: string, breaks: string })[]} */
+const MUTANTS = [
+    {
+        name: "a takeover keeps the token",
+        breaks: PROMISES.tokensRise,
+        file: "own-client/own-client.js",
+        from: "? 1 : item.fencingToken + 1",
+        to: "? 1 : item.fencingToken"
+    },
+    {
+        name: "withLock works under an expired lock",
+        breaks: PROMISES.startsHeld,
+        file: "lock.js",
+        from: "if (lock.remainingMs === 0)",
+        to: "if (false)"
+    },
+    {
+        name: "the lease counts from the reply",
+        breaks: PROMISES.oneHolder,
+        file: "own-client/own-client.js",
+        from: "sentMs + this.config.leaseDurationMs",
+        to: "performance.now() + this.config.leaseDurationMs"
+    },
+    {
+        name: "a waiter takes over after half a lease",
+        breaks: PROMISES.oneHolder,
+        file: "own-client/own-client.js",
+        from: "Math.max(0, lease - ",
+        to: "Math.max(0, lease / 2 - "
+    },
+    {
+        name: "a heartbeat keeps the guid",
+        breaks: PROMISES.oneHolder,
+        file: "own-client/own-client.js",
+        from: "crypto.randomBytes(GUID_SIZE)",
+        to: "this.guid"
+    },
+    {
+        name: "the signal does not watch the lease",
+        breaks: PROMISES.signalInTime,
+        file: "acquisition.js",
+        from: "!this.impl.reportsExpiry",
+        to: "false"
+    },
+    {
+        name: "a hanging heartbeat goes unnoticed",
+        breaks: PROMISES.lostInTime,
+        file: "own-client/own-client.js",
+        from: "this.#ticker.start();",
+        to: ""
+    },
+    {
+        name: "withheld heartbeats never end in a loss",
+        breaks: PROMISES.lostAtLast,
+        file: "own-client/own-client.js",
+        from: "else if (this.remainingMs > 0)",
+        to: "else if (true)"
+    },
+    {
+        name: "a late refusal is a second loss",
+        breaks: PROMISES.toldOnce,
+        file: "own-client/own-client.js",
+        from: "if (!this.#isRenewing) /*",
+        to: "if (!this.#isRenewing && !error) /*"
+    },
+    {
+        name: "heartbeats go on after a loss",
+        breaks: PROMISES.staysLost,
+        file: "acquisition.js",
+        from: "this.state = \"lost\";",
+        to: "this.impl.resume();"
+    },
+    {
+        name: "a conflict is not repeated",
+        breaks: PROMISES.noNeedlessLoss,
+        file: "own-client/conflicts.js",
+        from: "!error || !isConflict(error)",
+        to: "true"
+    },
+    {
+        name: "ensure is content with any heartbeat",
+        breaks: PROMISES.ensureIsTrue,
+        file: "own-client/own-client.js",
+        from: "isHeld && this.remainingMs < ms;",
+        to: "tries === 0 && this.remainingMs < ms;"
+    },
+    {
+        name: "a refused release counts as a success",
+        breaks: PROMISES.successIsTrue,
+        file: "own-client/own-client.js",
+        from: "refusalOf(\"release\", error)",
+        to: "undefined"
+    },
+    {
+        name: "any failure counts as a refusal",
+        breaks: PROMISES.busyIsTrue,
+        file: "own-client/own-client.js",
+        from: "this.#letGo || !isRefused(error)",
+        to: "this.#letGo"
+    },
+    {
+        name: "a loss that was heard is an error too",
+        breaks: PROMISES.noStrayError,
+        file: "acquisition.js",
+        from: "(!heard || this.#lock.listenerCount(\"error\") > 0)",
+        to: "true"
+    },
+    {
+        name: "an aborted pause never calls back",
+        breaks: PROMISES.callsEnd,
+        file: "own-client/own-client.js",
+        from: "!this.#acquired && isPausing",
+        to: "false"
+    },
+    {
+        name: "the polling outlives the wait",
+        breaks: PROMISES.noTimerLeft,
+        file: "own-client/poll.js",
+        from: "else if (!isStopped)",
+        to: "if (true)"
+    }
+];
+
+module.exports = { MUTANTS };

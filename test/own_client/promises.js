@@ -1,0 +1,25 @@
+/* promises.js - what the simulator expects of the program's own client. */
+"use strict";
+
+/* How long a heartbeat may hang before the end of the lease counts as a loss. */
+const OVERDUE_MS = 1000;
+
+const PROMISES = {
+    tokensRise: "each acquisition raises the token by one, and nothing else changes it",
+    startsHeld: "a lock is held when the program gets it",
+    oneHolder: "held is false once there is a second holder",
+    signalInTime: "the signal fires before there is a second holder",
+    lostInTime: "lost comes before there is a second holder",
+    lostAtLast: "lost comes at most a heartbeat period and a second after a second holder",
+    toldOnce: "a loss is reported once, and not after the release has begun",
+    staysLost: "a lock stays lost",
+    noNeedlessLoss: "no lock is lost on a good network",
+    ensureIsTrue: "after ensure, that much of the lease is left",
+    successIsTrue: "a release or withLock succeeds only if there was no second holder",
+    busyIsTrue: "a lock is busy only if another program has had it",
+    noStrayError: "nothing throws but a call, and its error has a fitting code",
+    callsEnd: "every wait and every release ends",
+    noTimerLeft: "no timer is left when all programs have ended"
+};
+
+module.exports = { OVERDUE_MS, PROMISES };
