@@ -50,7 +50,9 @@ int dynamodb_call(const char *operation, const char *body, char *answer, size_t 
         snprintf(text, sizeof(text), "https://dynamodb.%s.amazonaws.com", setting("AWS_REGION"));
         curl_easy_setopt(curl, CURLOPT_URL, text);
     }
-    snprintf(text, sizeof(text), "aws:amz:%s:dynamodb", setting("AWS_REGION"));
+    /* An emulator accepts any region, but the signature must name one. */
+    snprintf(text, sizeof(text), "aws:amz:%s:dynamodb",
+             setting("AWS_REGION")[0] != '\0' ? setting("AWS_REGION") : "us-east-1");
     curl_easy_setopt(curl, CURLOPT_AWS_SIGV4, text);
     curl_easy_setopt(curl, CURLOPT_USERNAME, setting("AWS_ACCESS_KEY_ID"));
     curl_easy_setopt(curl, CURLOPT_PASSWORD, setting("AWS_SECRET_ACCESS_KEY"));

@@ -21,7 +21,8 @@ function fail(error) {
 
 client.acquireLock("report", async (error, lock) => {
     if (error) {
-        return fail(error);
+        fail(error);
+        return;
     }
     const lost = new AbortController();
     lock.on("error", error => lost.abort(error));

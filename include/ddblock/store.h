@@ -47,7 +47,8 @@ typedef struct ddblock_dynamodb_options {
     size_t size; /* The size of this struct. Its _init function sets it. */
     /* The table's name or ARN. It is required. */
     const char *lock_table;
-    /* The name of the table's partition key. The default is "id". */
+    /* The name of the table's partition key. The default is "id". Neither key may be named
+     * "guid", "owner", "fencingToken", "leaseDurationMs" or "lockAcquiredTimeUnixMs". */
     const char *partition_key;
     /* The name of the table's sort key. By default the table has none. */
     const char *sort_key;

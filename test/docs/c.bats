@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# c.bats - follows docs/c.md and examples/README.md with an installed library, and checks what the guide says.
+# c.bats - follows docs/c.md, the C of docs/fencing.md, and examples/README.md with an installed library.
 
 load helpers
 
@@ -15,7 +15,7 @@ setup() {
     need_release_build
     without_configuration
     unset "${!AWS_ENDPOINT@}" AWS_REGION
-    cp "$ROOT"/examples/{first_lock,table,threads}.c . .
+    cp "$ROOT"/examples/{first_lock,table,threads}.c .
     pids=()
 }
 
@@ -29,9 +29,9 @@ compile() {
     cc "$1.c" $(pkg-config --cflags --libs ddblock) -Wall -Wextra -Wpedantic -Wshadow -Werror -o "$1"
 }
 
-# start NAME: in the background, with its output in NAME.log.
+# start NAME [ARGUMENT…]: in the background, with its output in NAME.log.
 start() {
-    stdbuf -oL "./$1" >"$1.log" 2>&1 3>&- &
+    stdbuf -oL "./$1" "${@:2}" >"$1.log" 2>&1 3>&- &
     pids+=($!)
 }
 
@@ -45,7 +45,7 @@ write_slow() {
     diff <(sed 1d first_lock.c) <(block README.md 'int main' c)
 }
 
-@test "steps 2 to 5: a first lock, waiting, a lost lock, threads" {
+@test "steps 2 to 4, and 8: a first lock, waiting, a lost lock, threads" {
     block docs/c.md 'step 1, token' | does_what_it_shows
     block docs/c.md alice | does_what_it_shows
     write_slow
@@ -250,6 +250,13 @@ start_emulator() {
     eval "$(block README.md 'export AWS' | sed -n "s/8000/$(<port)/; s/^..export/export/p")"
 }
 
+@test "step 5: the service leads, and ends on SIGTERM" {
+    start_emulator
+    ddblock table create locks
+    cp "$ROOT/examples/leader.c" .
+    block docs/c.md 'cc leader.c' | does_what_it_shows
+}
+
 @test "step 6: a table with a sort key" {
     start_emulator
     sed -i "/ddblock_id id/a $(grep -o 'id.sort = .*;' "$ROOT/docs/c.md")
@@ -273,6 +280,60 @@ start_emulator() {
         [[ $output == *"cannot be loaded"*"$library"* ]]
         rm "$library"
     done
+}
+
+@test "step 7: a fail-closed lock needs a new name, and has no token" {
+    start_emulator
+    ddblock table create locks
+    ddblock run --table locks backup -- true
+    block docs/c.md open_fail_closed c >closed.h
+    sed -i '/<stdio.h>/r closed.h
+            s/ddblock_client_open_dynamodb("locks", LEASE_MS/open_fail_closed("locks"/' first_lock.c
+    compile first_lock
+    run -1 ./first_lock
+    [[ $output == *'cannot be acquired as a fail-closed one'* ]]
+    sed -i 's/"backup"/"payroll"/' first_lock.c
+    compile first_lock
+    run -0 ./first_lock
+    [ "${lines[2]}" = 'step 3, token 0' ]
+}
+
+@test "fencing.md: its C is that of the examples" {
+    local item transaction
+    item=$(block docs/fencing.md UpdateItem c | grep .)
+    transaction=$(block docs/fencing.md TransactItems c | grep . | sed 's/^/    /')
+    [[ -n $item && $(grep . "$ROOT/examples/fenced_item.c") == *"$item"* ]]
+    [[ -n $transaction && $(grep . "$ROOT/examples/fenced_write.c") == *"$transaction"* ]]
+}
+
+@test "fencing.md: on the README's emulator, an item refuses a late write, and that ends the service" {
+    start_emulator
+    ddblock table create locks
+    cp "$ROOT"/examples/{fenced_item.c,dynamodb_call.[ch]} .
+    block docs/fencing.md 'cc fenced_item.c' | does_what_it_shows
+
+    { block docs/fencing.md UpdateItem c && block docs/fencing.md must_stop c; } >serve.h
+    sed '/^static enum outcome serve/,/^}/c #include "serve.h"' "$ROOT/examples/leader.c" >leader.c
+    eval "$(block docs/fencing.md 'cc fenced_item.c' | sed -n 's/fenced_item/leader/g; s/^\$ cc/cc -Wall -Werror/p')"
+    ddblock raise --above 6 --table locks leader
+    start leader locks here
+    wait_until grep -q accepted leader.log
+    kill $!
+    wait $!
+    ddblock table create other-locks # Its tokens are lower, like those of an earlier holder.
+    run -1 ./leader other-locks here
+    [[ $output == *'token 1: refused'* ]]
+}
+
+@test "fencing.md: a transaction on the emulator of the tests" {
+    use_own_account
+    unset AWS_ENDPOINT_URL_DYNAMODB
+    ln -s "$ROOT/examples" .
+    mkdir build
+    block docs/fencing.md 'cc examples' >shown
+    eval "$(grep -o 'export .*' shown)"
+    [ "$AWS_ENDPOINT_URL_DYNAMODB" = "$DDBLOCK_TEST_DYNAMODB_ENDPOINT" ]
+    does_what_it_shows <shown
 }
 
 @test "examples/README.md: its lines compile every example" {

@@ -30,7 +30,7 @@ first, token 1: fenced off
 # shellcheck disable=SC2086 # into words
 @test "a missing table of locks, and a store that does not open, are reported" {
     local command
-    for command in first_lock 'fenced_write locks data' holder 'leader locks here' table 'shards locks 8 2000'; do
+    for command in first_lock fenced_item 'fenced_write locks data' holder 'leader locks here' table 'shards locks 8 2000'; do
         run -1 example_$command
         [[ $output == *'there is no table'* ]]
         AWS_ENDPOINT_URL_DYNAMODB=ftp://127.0.0.1 run -1 example_$command

@@ -60,9 +60,9 @@ async function newTable(t)
         await holder.ended;
     };
     /* Starts a C program whose table stops working once it has the lock. */
-    table.cutOffProgram = async () =>
+    table.cutOffProgram = async options =>
     {
-        const program = new Actor(t, "C", ["job"], { ...env, table: name, lease: 6000 });
+        const program = new Actor(t, "C", ["job"], { ...env, table: name, lease: 6000, ...options });
 
         await program.held();
         table.refusal = () => ({ status: 500, body: "{}" });
@@ -130,6 +130,19 @@ const TROUBLES = {
 
         await program.lost();
         return program.finish("release", "LOST");
+    },
+    async "a heartbeat failed"(table)
+    {
+        const program = await table.cutOffProgram({ lease: 60000, ensure: 59900 });
+
+        await setTimeout(200); /* until less than that is left */
+        return program.finish("release", "UNAVAILABLE|IN_DOUBT");
+    },
+    async "no heartbeat can give"(table)
+    {
+        const program = await table.cutOffProgram({ ensure: 600000 });
+
+        return program.finish("release", "INVALID");
     },
     async "there was no reply"(table)
     {

@@ -9,7 +9,8 @@
  *     lost                             when it learns that it has lost the first; the tool ends instead
  *     end STATUS RETRYABLE MESSAGE     last; the tool has its exit status and standard error instead
  *
- * While it holds the locks, it reads one order: release (the work has succeeded), fail, or exit (without a release). */
+ * While it holds the locks, it reads one order: release (the work has succeeded), fail, or exit (without a release).
+ * With the option ensure, the C driver then asks for that many milliseconds, and ends with the result of that call. */
 "use strict";
 
 const assert = require("assert");

@@ -16,7 +16,7 @@ function tablesOf(page)
 }
 
 const [FEATURES, DEFAULTS] = tablesOf("docs/languages.md");
-const [WAITS] = tablesOf("docs/waiting.md");
+const [, WAITS] = tablesOf("docs/waiting.md");
 
 /* Every name in the language's column. */
 function namesOf(language)

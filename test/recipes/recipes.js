@@ -138,7 +138,8 @@ const LIBRARY_RECIPES = {
     },
     "node-from-npm": {
         build: () => node(edit(read("examples/npm_program.js"),
-            [/(?<=")dynamodb-lock-client/, "ddblock"], ["mylocks", "id"], [/\S+throwIfAborted\(\)/, "await work(() => $&)"],
+            [/const LockClient.*/, block("docs/migrating-from-node.md", "require")],
+            ["mylocks", "id"], [/\S+throwIfAborted\(\)/, "await work(() => $&)"],
             ["region:", "endpoint: process.env.AWS_ENDPOINT_URL_DYNAMODB, $&"])),
         diesOfSigterm: true, isStartedAgain: true
     },

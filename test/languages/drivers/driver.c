@@ -104,6 +104,11 @@ static ddblock_status hold(ddblock_client *client, char **names, size_t count, d
     for (size_t i = 1; i < count; i++) {
         (void)ddblock_release(locks[i], NULL);
     }
+    if (getenv("ensure") != NULL) {
+        status = ddblock_lock_ensure(locks[0], number("ensure", 0), error);
+        (void)ddblock_release_within(locks[0], 0, NULL);
+        return status;
+    }
     return done ? ddblock_release_done(locks[0], error) : ddblock_release(locks[0], error);
 }
 
