@@ -11,6 +11,7 @@ const sides = require("./sides.js");
 const { assertPromise } = require("../support/promise.js");
 
 const LEASE_MS = 3000;
+const VICTIM_HEARTBEAT_MS = 1500; /* a thief must read and write between two heartbeats, even from far away */
 const NOISE_MS = 5000;
 const START_MS = 120000; /* for a process to start; 25 s were seen where the machine was busy */
 const AT_ONCE = 12;
@@ -106,7 +107,8 @@ hazard("D4: lockAcquiredTimeUnixMs is written anew with each write of ours", asy
 hazard("D4: its holder without that time is robbed by it, but not by us, with trustLocalTime",
     async (where, lock) =>
     {
-        const holder = sides.theirs(where, lock, "npm", beats({ leaseDurationMs: 60000 }));
+        const holder = sides.theirs(where, lock, "npm",
+            beats({ leaseDurationMs: 60000, heartbeatPeriodMs: VICTIM_HEARTBEAT_MS }));
         assert.equal(await sides.within(START_MS, "the lock", holder.held), 1);
         const ours = await tryOnce(where, lock, "--trust-local-time", "--wait", "1s");
         assert.equal(ours.status, 75);
@@ -119,7 +121,7 @@ hazard("D4: its holder without that time is robbed by it, but not by us, with tr
 hazard("D5: a client with a fast clock steals our lock; we notice, but cannot prevent it",
     async (where, lock) =>
     {
-        const holder = sides.ours(where, lock, ["--lease", "3s", "--heartbeat", "300ms"]);
+        const holder = sides.ours(where, lock, ["--lease", "10s", "--heartbeat", `${VICTIM_HEARTBEAT_MS}ms`]);
         assert.equal(await sides.within(START_MS, "the lock", holder.held), 1);
         const thief = sides.theirProcess(where, lock, "npm",
             { ...beats({ trustLocalTime: true, retryCount: 50 }), clockAheadMs: 60000 });

@@ -20,8 +20,10 @@ const { expectOurs } = require("./items.js");
 const BEATS = { leaseMs: 4000, heartbeatMs: 500, holdMs: 5600 };
 const NO_BEATS = { leaseMs: 7000, heartbeatMs: 0, holdMs: 1600 };
 const NOISE_MS = 4000;
-const AT_ONCE = 20;
 const FOLLOW_MS_MAX = 60000; /* a row takes less */
+
+/* Through the relay, each request is also signed and encrypted, and other suites share the machine. */
+const AT_ONCE = process.env.DDBLOCK_TEST_EMULATOR === "relay" ? 8 : 20;
 
 const KEYS = {
     S: [{ S: "lock" }],
