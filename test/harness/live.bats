@@ -15,7 +15,7 @@ setup() {
     printf '%s\n' '#!/bin/sh' '[ "$1" != doctor ] || exit "${DOCTOR_STATUS:-0}"' 'exec "$DDBLOCK" "$@"' >build/release/cli/ddblock
     chmod +x build/release/cli/ddblock
     make_certificate front IP:127.0.0.1 1
-    start_front '{"AKIDCALLER": {"secret": "hidden-secret", "token": "hidden-token"}}' front.pem
+    start_front '{"AKIDCALLER": {"secret": "hidden-secret", "token": "hidden-token"}, "AKIDNEW": {"secret": "new"}}' front.pem
     export AWS_ENDPOINT_URL=https://127.0.0.1:$front_port AWS_CA_BUNDLE=$PWD/front.crt AWS_REGION=eu-north-1 \
         AWS_ACCESS_KEY_ID=AKIDCALLER AWS_SECRET_ACCESS_KEY=hidden-secret AWS_SESSION_TOKEN=hidden-token \
         OTHERS=ddblock-test-000000000000-$$-$RANDOM
@@ -41,12 +41,30 @@ with_limit() {
     sed -Ei "/^const LIMITS/s/$1: [0-9]+/$1: $2/" test/live/run.js
 }
 
-# Starts a run, and waits until its suite has a table.
+# with_credential_process COMMAND: a profile has the Region, and reads the file "keys" after running the command.
+with_credential_process() {
+    echo '{"Version":1,"AccessKeyId":"AKIDCALLER","SecretAccessKey":"hidden-secret","SessionToken":"hidden-token"}' >keys
+    printf '%s\n' '[profile r&d]' 'region = eu-north-1' "credential_process = $1 && cat $PWD/keys" >config
+    unset AWS_REGION AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN
+    export AWS_CONFIG_FILE=$PWD/config AWS_PROFILE='r&d'
+}
+
+# Starts a run in its own process group, and waits until its suite has a table. The suite then waits for finish_run.
 start_run() {
-    with_suite "$CREATE; echo \$\$ >'$PWD/suite'; exec sleep 987"
-    "${RUN[@]}" >out 2>&1 3>&- &
+    mkfifo go
+    with_suite "$CREATE; echo \$\$ >'$PWD/suite'; read -r _ <'$PWD/go'; $CREATE"
+    setsid "${RUN[@]}" >out 2>&1 3>&- &
     pid=$!
     WAIT_LIMIT_S=60 wait_until test -s suite
+}
+
+# finish_run STATUS
+finish_run() {
+    local ended=0
+    echo >go
+    wait "$pid" || ended=$?
+    output=$(<out)
+    [ "$ended" = "$1" ]
 }
 
 suite_has_ended() {
@@ -71,7 +89,7 @@ is_clean() {
     local before
     before=$(tell_front verified)
     run -0 scripts/test-on-aws
-    [[ $output == *'300 tables, 150,000 requests'*'30 minutes'* ]]
+    [[ $output == *'300 tables, 150,000 requests'*'30 minutes'*'AWS Config'* && $output != *arn:aws:* ]]
     grep -F '{ tables: 300, requests: 150000, minutes: 30 }' test/live/run.js
     sed -n '/^{/,$p' <<<"$output" | python3 -m json.tool
     run -1 scripts/test-on-aws dynamodb_job
@@ -121,9 +139,9 @@ is_clean() {
 
 @test "^C ends the suite and deletes the tables, even if it is pressed again" {
     start_run
-    kill -INT "$pid"
+    kill -INT -- "-$pid"
     wait_until grep -q Deleting out
-    kill -INT "$pid"
+    kill -INT -- "-$pid"
     wait "$pid" && false
     output=$(<out)
     [[ $output == *'Verdict: STOPPED by SIGINT'* ]]
@@ -131,14 +149,49 @@ is_clean() {
     is_clean
 }
 
-@test "--clean deletes the tables after a kill" {
+@test "after a kill, the printed command deletes the tables whatever the shell's profile and Region" {
+    local command
+    with_credential_process true
     start_run
     kill -KILL "$pid"
     wait_until suite_has_ended
     output=$(<out)
-    output+=$(scripts/test-on-aws --built --clean "$(prefix)")
+    command=$(sed -n 's/--clean/--built &/; s/.*If this is killed: //p' out)
+    [[ $command == *" AWS_ENDPOINT_URL=$AWS_ENDPOINT_URL "* ]]
+    output+=$(AWS_PROFILE=other AWS_REGION=us-west-2 sh -c "$command")
     [[ $output == *'Tables to delete'*'eu-north-1: 2'* ]]
     is_clean
+    run -0 sh -c "$command"
+    [[ $output == *'another account or Region'* && $output != *'No table is left'* ]]
+}
+
+@test "a suite notices neither replaced keys nor a single refusal of the new ones" {
+    with_credential_process true
+    start_run
+    sleep 5 # the signer asks its source at most that often
+    echo '{"Version":1,"AccessKeyId":"AKIDNEW","SecretAccessKey":"new"}' >keys
+    tell_front expire AKIDCALLER
+    tell_front answer 400 '{"__type":"com.amazon.coral.service#UnrecognizedClientException"}'
+    finish_run 0
+    [[ $output == *'Verdict: PASSED'*'that passed: 1'*'Refusals of the credentials'* ]]
+    is_clean
+}
+
+@test "without valid keys, it stops and says which tables are left" {
+    sed -i '/^const PAUSES_MS/s/000//g' test/live/account.js
+    start_run
+    tell_front expire AKIDCALLER
+    finish_run 1
+    [[ $output == *'To try again: '*'Verdict: STOPPED by expired or invalid credentials'* ]]
+    [[ $output == *"TABLES MAY BE LEFT in eu-north-1, named $(prefix)"* ]]
+    [ "$(grep -c ExpiredToken out)" = 2 ]
+}
+
+@test "a credential_process can ask for a code on the terminal" {
+    with_credential_process 'read -r code </dev/tty'
+    with_suite true
+    run -0 script -qec "${RUN[*]}" /dev/null < <(seq 10)
+    [[ $output == *'Verdict: PASSED'* ]]
 }
 
 @test "the limit on tables" {

@@ -14,18 +14,61 @@ const tls = require("tls");
 const REQUEST_MS_MAX = 20000; /* no test waits that long for a reply */
 const DELETION_MS_MAX = 300000; /* a second for each table that a run may create */
 
+/* The errors that src/store/dynamodb/fault.c blames on the credentials. */
+const REFUSAL = /"__type": ?"[^"]*(ExpiredToken|UnrecognizedClient|InvalidClientTokenId)/;
+
+/* The pause before each repetition of a refused request. Together they outlast the time that the signer lets pass
+ * before it asks its source again (src/aws/credentials/refresh.c). */
+const PAUSES_MS = [0, 1000, 2000, 3000, 4000];
+
+class CredentialsRefused extends Error {}
+
+/* Whether a configured endpoint is DynamoDB's own. That of a VPC is always configured (DynamoDB's Developer Guide,
+ * "AWS PrivateLink for DynamoDB"). The domains are those of src/wire/arn.c. */
+function isAwsEndpoint(url, region)
+{
+    const { protocol, hostname } = new URL(url);
+    const [service, ...domain] = hostname.split(`.${region}.`);
+
+    return protocol === "https:" && domain.length === 1 &&
+        /^(vpce-[\w-]+\.)?(dynamodb(-fips)?|\d{12}\.ddb)$/.test(service) &&
+        /^(vpce\.)?(amazonaws\.com|api\.aws|(amazonaws|api\.amazonwebservices)\.(com\.cn|eu))$/.test(domain[0]);
+}
+
 class Account
 {
-    /* The signer is detached, since it must outlive a ^C. It ends with its input. */
+    /* The signer keeps the terminal, where a credential_process may ask for a code. It ends with its input. */
     constructor(program)
     {
-        this.signer = spawn(program, { detached: true, stdio: ["pipe", "pipe", "inherit"] });
+        this.refusals = 0;
+        this.signer = spawn(program, { stdio: ["pipe", "pipe", "inherit"] });
         this.signer.stdin.on("error", () => {});
         this.lines = readline.createInterface(this.signer.stdout)[Symbol.asyncIterator]();
     }
 
-    /* Sends once: a repetition would be a fault that no test has asked for. */
+    /* Repeats a request only if its credentials were refused, since it then had no effect. Any other repetition would
+     * be a fault that no test has asked for. */
     async send(operation, body)
+    {
+        for (let repetitions = 0; ; repetitions++)
+        {
+            const reply = await this.sendOnce(operation, body);
+
+            if (reply.status === 200 || !REFUSAL.test(reply.body))
+            {
+                return reply;
+            }
+            this.refusals++;
+            if (repetitions === PAUSES_MS.length)
+            {
+                throw new CredentialsRefused(`the credentials are refused, and their source has no valid ones: ${reply.body}`);
+            }
+            await sleep(PAUSES_MS[repetitions]);
+            this.signer.stdin.write("refused\n");
+        }
+    }
+
+    async sendOnce(operation, body)
     {
         this.signer.stdin.write(`${operation} ${body}\n`);
         const line = (await this.lines.next()).value ?? "the signer has ended";
@@ -38,7 +81,9 @@ class Account
         const protocol = url.startsWith("http:") ? http : https;
 
         /* The Region "local" has an endpoint of its own, without TLS. */
-        this.place = owner === "aws" && protocol === https ? "AWS" : "a custom endpoint (NOT AWS)";
+        const isAws = owner === "aws" ? protocol === https : isAwsEndpoint(url, region);
+
+        this.place = isAws ? "AWS" : "a custom endpoint (NOT AWS)";
         this.region = region;
         this.agent ??= new protocol.Agent({ keepAlive: true, scheduling: "fifo" }); /* all connections stay warm */
         this.trust ??= tls.createSecureContext(caFile ? { ca: fs.readFileSync(caFile) } : {});
@@ -118,10 +163,14 @@ class Account
             catch (error)
             {
                 console.error(error.message);
+                if (error instanceof CredentialsRefused)
+                {
+                    return false;
+                }
             }
         }
         return false;
     }
 }
 
-module.exports = { Account };
+module.exports = { Account, CredentialsRefused, isAwsEndpoint };

@@ -1,7 +1,9 @@
 /* signer.c - signs the relay's requests with ddblock's own credentials, endpoint and signatures.
  *
  * For each line "OPERATION BODY" it prints a line with these fields, each after a tab: the URL,
- * "aws" or "custom", the Region, the CA file, and the headers. Any other line is an error. */
+ * "aws" or "custom", the Region, the CA file, and the headers. Any other line is an error.
+ * After the line "refused", which gets no answer, it asks the source of the credentials again. */
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -45,6 +47,11 @@ int main(void)
     char *line = NULL;
     size_t size = 0;
 
+    /* These may reach the whole process group of run.js, which then deletes the tables. */
+    (void)signal(SIGINT, SIG_IGN);
+    (void)signal(SIGQUIT, SIG_IGN);
+    (void)signal(SIGTERM, SIG_IGN);
+    (void)signal(SIGHUP, SIG_IGN);
     setlinebuf(stdout);
     ddblock_dynamodb_options_init(&options);
     if (aws_session_open(&options, &session, &error) != DDBLOCK_OK) {
@@ -52,7 +59,11 @@ int main(void)
         return 1;
     }
     while (getline(&line, &size, stdin) > 0) {
-        sign(session, line);
+        if (strcmp(line, "refused\n") == 0) {
+            (void)aws_session_credentials_refused(session, aws_session_generation(session), false);
+        } else {
+            sign(session, line);
+        }
     }
     free(line);
     aws_session_destroy(session, false);
