@@ -217,8 +217,12 @@ static void reap(const struct keeper *keeper)
     }
     /* Every living descendant is below one of our children, so without children the tree is
      * gone. */
-    if (ended && tree_drop_empty_group(&shared->tree) && childless) {
-        shared->tree.gone = true;
+    if (ended) {
+        bool group_is_gone = tree_drop_empty_group(&shared->tree);
+
+        if (group_is_gone && childless) {
+            shared->tree.gone = true;
+        }
     }
     shared->ended = ended;
     if (shared->tree.gone) {
@@ -314,6 +318,15 @@ static void observe(struct keeper *keeper)
     event->self_stopped = shared->self_stopped;
     event->command_continued = WIFCONTINUED(wait_status);
     event->thawed = keeper_rules_froze(&keeper->rules, event) && tree_was_continued(&shared->tree);
+}
+
+/* Stops the tree before the rules order it. They first need the answer of tree_can_stop, which
+ * reads all of /proc, and the tree must not run on meanwhile. */
+static void stop_tree_early(struct keeper *keeper)
+{
+    struct shared *shared = keeper->shared;
+    struct keeper_event *event = &keeper->event;
+
     event->can_freeze = false;
     if (keeper_rules_would_freeze(&keeper->rules, event)) {
         shared->froze = true;
@@ -366,6 +379,7 @@ static _Noreturn void keep(struct keeper *keeper)
     keeper->look_at = after_ms(clock_now(), LOOK_MS);
     for (;;) {
         observe(keeper);
+        stop_tree_early(keeper);
         keeper_rules_step(&keeper->rules, &keeper->event, &orders);
         keeper->event.continued = false;
         obey(keeper, &orders);
