@@ -10,8 +10,8 @@
 #include "options/wording.h"
 #include "output/escape.h"
 #include "output/exit.h"
+#include "process/descriptors.h"
 #include "process/events.h"
-#include "supervisor/descriptors.h"
 
 /* The most words that "ddblock help" passes on to a command, as in "table create --help". */
 enum { HELP_WORDS_MAX = 3 };

@@ -6,11 +6,11 @@
 
 #include "base/clock.h"
 #include "commands/commands.h"
+#include "commands/frame.h"
+#include "commands/question.h"
 #include "conventions/bounds.h"
-#include "inspect/frame.h"
 #include "inspect/holder.h"
 #include "inspect/paused.h"
-#include "inspect/question.h"
 #include "lock/waiting.h"
 #include "output/exit.h"
 #include "output/message.h"

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "commands/commands.h"
-#include "inspect/frame.h"
+#include "commands/frame.h"
 #include "inspect/listing.h"
 #include "inspect/trial.h"
 #include "output/escape.h"

@@ -4,8 +4,8 @@
 #include <stdio.h>
 
 #include "commands/commands.h"
+#include "commands/frame.h"
 #include "conventions/bounds.h"
-#include "inspect/frame.h"
 #include "inspect/listing.h"
 #include "output/exit.h"
 #include "output/message.h"

@@ -4,10 +4,10 @@
 
 #include "base/clock.h"
 #include "commands/commands.h"
+#include "commands/frame.h"
+#include "commands/question.h"
 #include "ddblock_private.h"
-#include "inspect/frame.h"
 #include "inspect/job_state.h"
-#include "inspect/question.h"
 #include "output/exit.h"
 #include "output/message.h"
 #include "report/job_report.h"

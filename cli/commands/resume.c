@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "commands/commands.h"
-#include "inspect/frame.h"
+#include "commands/frame.h"
 #include "inspect/paused.h"
 #include "output/exit.h"
 #include "output/message.h"

@@ -17,7 +17,7 @@
 #include "output/exit.h"
 #include "output/message.h"
 #include "output/metrics_file.h"
-#include "supervisor/descriptors.h"
+#include "process/descriptors.h"
 #include "supervisor/environment.h"
 #include "supervisor/lost_pipe.h"
 #include "supervisor/supervisor.h"

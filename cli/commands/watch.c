@@ -7,8 +7,8 @@
 
 #include "base/clock.h"
 #include "commands/commands.h"
+#include "commands/frame.h"
 #include "inspect/changes.h"
-#include "inspect/frame.h"
 #include "inspect/reader.h"
 #include "output/exit.h"
 #include "output/message.h"

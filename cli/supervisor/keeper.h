@@ -10,8 +10,8 @@
 #ifndef SUPERVISOR_KEEPER_H
 #define SUPERVISOR_KEEPER_H
 
+#include "process/descriptors.h"
 #include "process/events.h"
-#include "supervisor/descriptors.h"
 #include "supervisor/lost_pipe.h"
 #include "supervisor/rules/rules.h"
 #include "supervisor/shared.h"

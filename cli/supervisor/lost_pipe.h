@@ -5,7 +5,7 @@
 #include <ddblock/ddblock.h>
 #include <stdbool.h>
 
-#include "supervisor/descriptors.h"
+#include "process/descriptors.h"
 
 /* The command has the read end; nothing is ever written. The command reads end-of-file when ddblock
  * closes the write end, or dies for any reason. */

@@ -10,8 +10,8 @@
 #include <unistd.h>
 
 #include "output/exit.h"
+#include "process/descriptors.h"
 #include "process/process_table.h"
-#include "supervisor/descriptors.h"
 
 /* Even on a busy machine, ddblock reads the shell's SIGHUP within this time of the hangup. A later
  * one is a new signal to a command that has survived the hangup. */

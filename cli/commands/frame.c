@@ -1,5 +1,5 @@
 /* frame.c - the common steps of the commands that inspect locks without acquiring them. */
-#include "inspect/frame.h"
+#include "commands/frame.h"
 
 #include "options/wording.h"
 #include "output/exit.h"

@@ -2,7 +2,7 @@
  *
  * We open everything with O_CLOEXEC, but not every library below us does: libcurl 7.88 makes
  * its wake-up socketpair without it. */
-#include "supervisor/descriptors.h"
+#include "process/descriptors.h"
 
 #include <dirent.h>
 #include <errno.h>

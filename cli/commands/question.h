@@ -1,6 +1,6 @@
 /* question.h - asks a person before a command changes a lock. */
-#ifndef INSPECT_QUESTION_H
-#define INSPECT_QUESTION_H
+#ifndef COMMANDS_QUESTION_H
+#define COMMANDS_QUESTION_H
 
 #include <stdbool.h>
 

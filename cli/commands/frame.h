@@ -1,7 +1,7 @@
 /* frame.h - the common steps of the commands that inspect locks without acquiring them, such as
  * show and list. */
-#ifndef INSPECT_FRAME_H
-#define INSPECT_FRAME_H
+#ifndef COMMANDS_FRAME_H
+#define COMMANDS_FRAME_H
 
 #include "inspect/listing.h"
 #include "options/help.h"

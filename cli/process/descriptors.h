@@ -1,6 +1,6 @@
 /* descriptors.h - records the descriptors that ddblock inherited. Only those reach the command. */
-#ifndef SUPERVISOR_DESCRIPTORS_H
-#define SUPERVISOR_DESCRIPTORS_H
+#ifndef PROCESS_DESCRIPTORS_H
+#define PROCESS_DESCRIPTORS_H
 
 #include <ddblock/ddblock.h>
 #include <stddef.h>

@@ -1,5 +1,5 @@
 /* question.c - asks a person before a command changes a lock. */
-#include "inspect/question.h"
+#include "commands/question.h"
 
 #include <stdio.h>
 #include <string.h>
