@@ -6,7 +6,6 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
@@ -14,47 +13,15 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <linux/close_range.h>
-
 #include "base/array.h"
 #include "output/exit.h"
 #include "output/message.h"
 #include "output/writer.h"
+#include "process/descriptors.h"
 
 /* Kernels before 5.9 have no close_range. There, the descriptors below this number are closed one
  * by one. */
 enum { DESCRIPTORS_MAX = 65536 };
-
-static int compare(const void *a, const void *b)
-{
-    return *(const int *)a - *(const int *)b;
-}
-
-static void close_between(int first, int last)
-{
-    if (first > last || close_range((unsigned)first, (unsigned)last, 0) == 0) {
-        return;
-    }
-    for (int fd = first; fd <= last && fd < DESCRIPTORS_MAX; fd++) {
-        (void)close(fd);
-    }
-}
-
-/* Closes the descriptors inherited from the caller. Otherwise a process that reads one of the
- * caller's pipes would never see end-of-file. */
-static void close_all_but(int *kept, size_t count)
-{
-    int first = 3;
-
-    qsort(kept, count, sizeof(*kept), compare);
-    for (size_t i = 0; i < count; i++) {
-        if (kept[i] >= first) {
-            close_between(first, kept[i] - 1);
-            first = kept[i] + 1;
-        }
-    }
-    close_between(first, INT32_MAX);
-}
 
 /* Redirects standard descriptors to fd. */
 static void replace_standard(int fd, bool input_and_output, bool error_output)
@@ -134,13 +101,14 @@ static int hold(struct held_lock *held, int fd, int log_fd, int null_fd)
 static _Noreturn void be_holder(struct held_lock *held, pid_t parent, int fd, int log_fd)
 {
     int null_fd = open("/dev/null", O_RDWR | O_CLOEXEC);
-    int kept[] = {fd, log_fd, null_fd, held->while_fd};
+    const int kept[] = {fd, log_fd, null_fd, held->while_fd};
     int status = EXIT_FAULT;
 
     writer_forked();
     (void)prctl(PR_SET_PDEATHSIG, SIGTERM);
     if (getppid() == parent && null_fd >= 0) {
-        close_all_but(kept, ARRAY_SIZE(kept));
+        /* If the caller's pipes stayed open here, their readers would never see end-of-file. */
+        descriptors_close_all_but(STDERR_FILENO + 1, kept, ARRAY_SIZE(kept), DESCRIPTORS_MAX);
         replace_standard(null_fd, true, false);
         status = hold(held, fd, log_fd, null_fd);
     }

@@ -1,4 +1,4 @@
-/* descriptors.c - keeps ddblock's own descriptors from reaching the command.
+/* descriptors.c - keeps descriptors from reaching processes that should not have them.
  *
  * We open everything with O_CLOEXEC, but not every library below us does: libcurl 7.88 makes
  * its wake-up socketpair without it. */
@@ -15,10 +15,6 @@
 #include <linux/close_range.h>
 
 #include "output/exit.h"
-
-/* Without close_range (Linux before 5.9), only descriptors below this number are closed. It is the
- * usual RLIMIT_NOFILE. */
-enum { CLOSED_FDS_MAX = 1024 };
 
 void descriptors_fill_standard(void)
 {
@@ -94,12 +90,30 @@ void descriptors_close_others(const struct descriptors *descriptors)
     (void)close_range(first, UINT_MAX, CLOSE_RANGE_CLOEXEC);
 }
 
-void descriptors_close_between(int first, int end)
+/* Closes the descriptors from first up to, but not including, end. */
+static void close_between(int first, int end, int fallback_end)
 {
     if (first < end && close_range((unsigned)first, (unsigned)end - 1, 0) != 0) {
-        for (int fd = first; fd < end && fd < CLOSED_FDS_MAX; fd++) {
+        for (int fd = first; fd < end && fd < fallback_end; fd++) {
             (void)close(fd);
         }
+    }
+}
+
+/* This searches kept instead of sorting it, because qsort may allocate. */
+void descriptors_close_all_but(int first, const int *kept, size_t count, int fallback_end)
+{
+    for (;;) {
+        int next = INT_MAX;
+
+        for (size_t i = 0; i < count; i++) {
+            next = kept[i] >= first && kept[i] < next ? kept[i] : next;
+        }
+        close_between(first, next, fallback_end);
+        if (next == INT_MAX) {
+            return;
+        }
+        first = next + 1;
     }
 }
 

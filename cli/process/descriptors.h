@@ -1,11 +1,12 @@
-/* descriptors.h - records the descriptors that ddblock inherited. Only those reach the command. */
+/* descriptors.h - keeps descriptors from reaching processes that should not have them. */
 #ifndef PROCESS_DESCRIPTORS_H
 #define PROCESS_DESCRIPTORS_H
 
 #include <ddblock/ddblock.h>
 #include <stddef.h>
 
-/* The descriptors that were open when the tool started, in ascending order. */
+/* The descriptors that were open when the tool started, in ascending order. Only those reach the
+ * command. */
 struct descriptors {
     int *inherited;
     size_t size;
@@ -25,9 +26,12 @@ void descriptors_finish(struct descriptors *descriptors);
  * fork and exec. */
 void descriptors_close_others(const struct descriptors *descriptors);
 
-/* Closes the descriptors from first up to, but not including, end. It is safe to call after fork.
- */
-void descriptors_close_between(int first, int end);
+/* The usual RLIMIT_NOFILE. */
+enum { DESCRIPTORS_USUAL_END = 1024 };
+
+/* Closes the descriptors from first upwards, except those in kept. Without close_range (Linux
+ * before 5.9), it closes only those below fallback_end. It is safe to call after fork. */
+void descriptors_close_all_but(int first, const int *kept, size_t count, int fallback_end);
 
 /* Returns the lowest descriptor above 2 that ddblock did not inherit; -1 if that is unknown. */
 int descriptors_lowest_free(const struct descriptors *descriptors);

@@ -6,7 +6,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <string.h>
@@ -142,22 +141,10 @@ static void close_descriptors(const struct keeper *keeper)
 {
     const int kept[] = {STDERR_FILENO, keeper->events->signal_fd, keeper->events->timer_fd,
                         keeper->options->life_fd};
-    int first = 0;
 
-    /* The pipe must be closed even on a kernel where the loop below misses high descriptors. */
+    /* The pipe must be closed even on a kernel where the call below misses high descriptors. */
     lost_pipe_close(keeper->options->lost_pipe);
-    for (;;) {
-        int next = INT_MAX;
-
-        for (size_t i = 0; i < ARRAY_SIZE(kept); i++) {
-            next = kept[i] >= first && kept[i] < next ? kept[i] : next;
-        }
-        descriptors_close_between(first, next);
-        if (next == INT_MAX) {
-            return;
-        }
-        first = next + 1;
-    }
+    descriptors_close_all_but(0, kept, ARRAY_SIZE(kept), DESCRIPTORS_USUAL_END);
 }
 
 /* True if the child is in the command's group and the terminal has stopped it. The terminal always
@@ -287,7 +274,7 @@ static void report_death(const struct keeper *keeper)
         (void)close(STDERR_FILENO);
         return;
     }
-    descriptors_close_between(STDERR_FILENO + 1, INT_MAX);
+    descriptors_close_all_but(STDERR_FILENO + 1, NULL, 0, DESCRIPTORS_USUAL_END);
     (void)sigemptyset(&alarm_only);
     (void)sigaddset(&alarm_only, SIGALRM);
     (void)sigprocmask(SIG_UNBLOCK, &alarm_only, NULL);

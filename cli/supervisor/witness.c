@@ -1,7 +1,6 @@
 /* witness.c - an idle process in the command's group, which shows what that group was sent. */
 #include "supervisor/witness.h"
 
-#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/prctl.h>
@@ -79,7 +78,7 @@ static void take_notes(struct witness_notes *notes)
 /* The witness is forked from a process with threads, so it makes only system calls. */
 static _Noreturn void become_witness(pid_t ddblock, struct witness_notes *notes)
 {
-    descriptors_close_between(0, INT_MAX);
+    descriptors_close_all_but(0, NULL, 0, DESCRIPTORS_USUAL_END);
     (void)prctl(PR_SET_NAME, WITNESS_NAME);
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == ddblock) {
         take_notes(notes);
