@@ -207,7 +207,7 @@ static void *run_thread(void *unused)
     while (!file.done) {
         struct run_metrics run;
 
-        if (file.run.outcome == RUN_UNDER_WAY) {
+        if (file.run.outcome == METRICS_UNDER_WAY) {
             update_metrics();
         }
         run = file.run;
@@ -215,7 +215,7 @@ static void *run_thread(void *unused)
         (void)pthread_mutex_unlock(&file.mutex);
         write_file(&run);
         (void)pthread_mutex_lock(&file.mutex);
-        if (run.outcome != RUN_UNDER_WAY) {
+        if (run.outcome != METRICS_UNDER_WAY) {
             file.done = true;
             (void)pthread_cond_broadcast(&file.changed);
         } else {
@@ -278,12 +278,13 @@ void metrics_file_done_elsewhere(void)
 static enum run_outcome outcome_of(int exit_status, int skipped_status)
 {
     if (file.acquired.ns == 0) {
-        return exit_status == skipped_status || exit_status == EXIT_DONE ? RUN_SKIPPED : RUN_FAILED;
+        return exit_status == skipped_status || exit_status == EXIT_DONE ? METRICS_SKIPPED
+                                                                         : METRICS_FAILED;
     }
     if (exit_status == EXIT_LOST) {
-        return RUN_LOST;
+        return METRICS_LOST;
     }
-    return exit_status == EXIT_DONE ? RUN_SUCCEEDED : RUN_FAILED;
+    return exit_status == EXIT_DONE ? METRICS_SUCCEEDED : METRICS_FAILED;
 }
 
 void metrics_file_end(int exit_status, int skipped_status)

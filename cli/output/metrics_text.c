@@ -108,14 +108,14 @@ static void put_outcomes(const struct text *text, enum run_outcome outcome)
 {
     static const char name[] = "ddblock_runs_total";
     static const char *const labels[] = {
-        [RUN_SUCCEEDED] = "outcome=\"succeeded\"",
-        [RUN_FAILED] = "outcome=\"failed\"",
-        [RUN_LOST] = "outcome=\"lost\"",
-        [RUN_SKIPPED] = "outcome=\"skipped\"",
+        [METRICS_SUCCEEDED] = "outcome=\"succeeded\"",
+        [METRICS_FAILED] = "outcome=\"failed\"",
+        [METRICS_LOST] = "outcome=\"lost\"",
+        [METRICS_SKIPPED] = "outcome=\"skipped\"",
     };
 
     put_head(text, name, "counter", "Runs that have ended, by outcome.");
-    for (size_t i = RUN_SUCCEEDED; i <= RUN_SKIPPED; i++) {
+    for (size_t i = METRICS_SUCCEEDED; i <= METRICS_SKIPPED; i++) {
         put_counter(text, name, labels[i], outcome == i ? 1 : 0);
     }
 }
@@ -123,7 +123,7 @@ static void put_outcomes(const struct text *text, enum run_outcome outcome)
 static void put_run(const struct text *text, const struct run_metrics *run)
 {
     double updated = (double)run->updated_unix_ms / 1000;
-    bool ended = run->outcome != RUN_UNDER_WAY && run->outcome != RUN_SKIPPED;
+    bool ended = run->outcome != METRICS_UNDER_WAY && run->outcome != METRICS_SKIPPED;
 
     put_gauge(text, "ddblock_run_start_timestamp_seconds", "When the last run started.",
               (double)run->started_unix_ms / 1000);
@@ -133,9 +133,9 @@ static void put_run(const struct text *text, const struct run_metrics *run)
         updated);
     put_gauge(text, "ddblock_run_success_timestamp_seconds",
               "When a command last ended with status 0.",
-              run->outcome == RUN_SUCCEEDED ? updated : NAN);
+              run->outcome == METRICS_SUCCEEDED ? updated : NAN);
     put_gauge(text, "ddblock_run_failure_timestamp_seconds", "When a run last failed.",
-              ended && run->outcome != RUN_SUCCEEDED ? updated : NAN);
+              ended && run->outcome != METRICS_SUCCEEDED ? updated : NAN);
     put_gauge(text, FIRST_GAUGE, "When the first run with this file started.",
               isnan(value_before(text, FIRST_GAUGE, "")) ? (double)run->started_unix_ms / 1000
                                                          : NAN);

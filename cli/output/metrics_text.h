@@ -9,11 +9,11 @@
 #include "base/buffer.h"
 
 enum run_outcome {
-    RUN_UNDER_WAY,
-    RUN_SUCCEEDED, /* the command ended with status 0 */
-    RUN_FAILED,    /* the command ended with another status, or there was an error */
-    RUN_LOST,      /* the lock was lost while the command ran */
-    RUN_SKIPPED,   /* the command was not started, because of somebody else's lock */
+    METRICS_UNDER_WAY,
+    METRICS_SUCCEEDED, /* the command ended with status 0 */
+    METRICS_FAILED,    /* the command ended with another status, or there was an error */
+    METRICS_LOST,      /* the lock was lost while the command ran */
+    METRICS_SKIPPED,   /* the command was not started, because of somebody else's lock */
 };
 
 struct run_metrics {

@@ -20,7 +20,7 @@ static void check_sample(const char *line)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    static const struct run_metrics run = {.outcome = RUN_SKIPPED};
+    static const struct run_metrics run = {.outcome = METRICS_SKIPPED};
     char *before = fuzz_string(bytes_from(data, size));
     struct buffer text;
     char *rest = NULL;

@@ -50,7 +50,7 @@ TEST(a_disk_that_hangs_delays_the_end_for_a_moment_only)
 
 TEST(the_largest_token_keeps_all_its_digits)
 {
-    static const struct run_metrics run = {.token = 9007199254740991, .outcome = RUN_SUCCEEDED};
+    static const struct run_metrics run = {.token = 9007199254740991, .outcome = METRICS_SUCCEEDED};
     struct buffer text;
 
     buffer_init(&text, METRICS_TEXT_SIZE_MAX);
@@ -62,8 +62,8 @@ TEST(the_largest_token_keeps_all_its_digits)
 /* All metrics of a run and of a program. To be freed. */
 static char *exported(void)
 {
-    static const struct run_metrics run = {.token = 7, .outcome = RUN_SUCCEEDED};
-    static const struct run_metrics failed = {.outcome = RUN_FAILED};
+    static const struct run_metrics run = {.token = 7, .outcome = METRICS_SUCCEEDED};
+    static const struct run_metrics failed = {.outcome = METRICS_FAILED};
     char *text = NULL;
     size_t size = 0;
     FILE *stream = open_memstream(&text, &size);
