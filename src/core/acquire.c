@@ -151,6 +151,11 @@ static bool may_retry_after_timeout(const struct step *step)
            pace_may_retry(machine->failures, machine->config.tries, step->event);
 }
 
+static bool time_is_up(const struct step *step)
+{
+    return timed_out(step) && !may_retry_after_timeout(step);
+}
+
 bool machine_last_saw_busy(const struct machine *machine)
 {
     const struct record *seen = &machine->seen;
@@ -177,7 +182,7 @@ void acquire_after_delay(const struct step *step)
 
     if (is_take_over_due(step)) {
         send_take_over(step);
-    } else if (timed_out(step) && !may_retry_after_timeout(step)) {
+    } else if (time_is_up(step)) {
         acquire_give_up(step, DDBLOCK_NOT_ACQUIRED);
     } else if (machine->queue.retry == REQUEST_JOIN) {
         send_join(step);
@@ -188,31 +193,42 @@ void acquire_after_delay(const struct step *step)
     }
 }
 
+static bool outlasts_outage(const struct machine *machine)
+{
+    return machine->params.by_time && machine->store_has_answered;
+}
+
+/* Makes the engine report a failure that only keep_trying lets the acquisition survive. */
+static void note_still_trying(struct machine *machine, bool out_of_tries)
+{
+    if (machine->params.keep_trying &&
+        ((out_of_tries && !outlasts_outage(machine)) || machine->awaits_credentials)) {
+        machine->still_trying = true;
+    }
+}
+
 /* Handles a failure that may pass. The number of tries is limited, so that a wrong address is
  * reported soon. But an acquisition with a timeout retries until then, if the store has answered it
  * before or if keep_trying is set. */
 static void retry_or_give_up(const struct step *step, ddblock_status status)
 {
     struct machine *machine = step->machine;
-    bool outlasts_outage = machine->params.by_time && machine->store_has_answered;
-    bool has_tries_left;
-    bool exhausted;
+    bool retries_until_timeout = machine->params.keep_trying || outlasts_outage(machine);
+    bool out_of_tries;
 
     machine->failures++;
     machine->last_failure = status;
-    has_tries_left = pace_may_retry(machine->failures, machine->config.tries, step->event);
+    out_of_tries = !pace_may_retry(machine->failures, machine->config.tries, step->event);
     /* Acquisitions behind this one in the wait list see this through machine_outage. */
     machine->cut_off =
-        !has_tries_left && machine->store_has_answered && !machine_last_saw_busy(machine);
-    exhausted = !has_tries_left && !outlasts_outage;
-    if (exhausted && !machine->params.keep_trying) {
+        out_of_tries && machine->store_has_answered && !machine_last_saw_busy(machine);
+
+    if (out_of_tries && !retries_until_timeout) {
         acquire_give_up(step, status);
-    } else if (timed_out(step) && !may_retry_after_timeout(step)) {
+    } else if (time_is_up(step)) {
         acquire_give_up(step, DDBLOCK_NOT_ACQUIRED);
     } else {
-        if (machine->params.keep_trying && (exhausted || machine->awaits_credentials)) {
-            machine->still_trying = true; /* makes the engine report the failure meanwhile */
-        }
+        note_still_trying(machine, out_of_tries);
         wait_delay(step, backoff(step));
     }
 }
