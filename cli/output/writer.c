@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -119,26 +118,20 @@ static void *run(void *unused)
     return NULL;
 }
 
-/* Starts the thread with all signals blocked. Signals are meant for the thread that waits for them,
- * and SIGTTOU would stop a thread that writes to a terminal from the background. */
+/* Starts the thread. thread_start blocks its signals: they are meant for the thread that waits for
+ * them, and SIGTTOU would stop a thread that writes to a terminal from the background. */
 static bool start(void)
 {
-    pthread_attr_t attributes;
     pthread_t thread;
-    sigset_t all;
-    sigset_t before;
 
     if (writer.started) {
         return true;
     }
     thread_condition_init(&writer.changed);
-    (void)sigfillset(&all);
-    (void)pthread_attr_init(&attributes);
-    (void)pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
-    (void)pthread_sigmask(SIG_SETMASK, &all, &before);
-    writer.started = pthread_create(&thread, &attributes, run, NULL) == 0;
-    (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
-    (void)pthread_attr_destroy(&attributes);
+    writer.started = thread_start(&thread, run, NULL) == 0;
+    if (writer.started) {
+        (void)pthread_detach(thread);
+    }
     return writer.started;
 }
 
