@@ -15,6 +15,7 @@
 #include "hold_file/format.h"
 #include "hold_file/background_control.h"
 #include "output/exit.h"
+#include "process/path.h"
 
 ddblock_status path_absolute(const char *path, char *target, size_t size, ddblock_error *error)
 {
@@ -221,14 +222,7 @@ bool hold_file_read_cause(const struct hold_file *file, char *ret_cause)
 
 bool hold_file_is_there(const struct hold_file *file)
 {
-    struct stat ours = {0};
-    struct stat there = {0};
-
-    if (fstat(file->fd, &ours) != 0 || lstat(file->path, &there) != 0) {
-        /* Other errors, such as an unreadable directory, may be temporary. */
-        return errno != ENOENT;
-    }
-    return ours.st_ino == there.st_ino && ours.st_dev == there.st_dev;
+    return path_names_file(file->path, file->fd);
 }
 
 void hold_file_remove(struct hold_file *file)

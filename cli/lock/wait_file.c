@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "process/path.h"
 
 /* END_MS_MAX is how long "release" waits for the waiters to end. A waiter that gives up may need 5
  * seconds for a pending request, and then 30 seconds to release a lock. */
@@ -37,13 +38,7 @@ static bool open_own(struct wait_file *file, const char *hold_path, int flags)
 
 bool wait_file_is_removed(const struct wait_file *file)
 {
-    struct stat ours = {0};
-    struct stat there = {0};
-
-    if (fstat(file->fd, &ours) != 0 || lstat(file->path, &there) != 0) {
-        return errno == ENOENT;
-    }
-    return ours.st_ino != there.st_ino || ours.st_dev != there.st_dev;
+    return !path_names_file(file->path, file->fd);
 }
 
 bool wait_file_open(struct wait_file *file, const char *hold_path)
