@@ -75,7 +75,7 @@ static const struct help help = {
 static ddblock_status check_conditions(const struct break_arguments *arguments,
                                        const ddblock_info *info, ddblock_error *error)
 {
-    char holder[ESCAPED_SIZE + 64];
+    char holder[HOLDER_TEXT_SIZE];
 
     if ((arguments->token != 0 && info->fencing_token != (uint64_t)arguments->token) ||
         (arguments->owner != NULL && strcmp(info->owner, arguments->owner) != 0)) {
@@ -201,7 +201,7 @@ static ddblock_status show_and_break(ddblock_store *store, const struct location
 {
     ddblock_id id = location_id(location);
     ddblock_info info = {0};
-    char holder[ESCAPED_SIZE + 64];
+    char holder[HOLDER_TEXT_SIZE];
     ddblock_status status;
 
     status = ddblock_show(store, &id, &info, error);

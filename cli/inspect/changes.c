@@ -52,7 +52,7 @@ static bool is_same_holder(const ddblock_info *a, const ddblock_info *b)
 
 static void tell_state(const struct reporter *reporter, const struct listed *lock)
 {
-    char holder[ESCAPED_SIZE + 64];
+    char holder[HOLDER_TEXT_SIZE];
     char pause[PAUSE_TEXT_SIZE];
 
     if (info_is_pause(&lock->info)) {
@@ -79,8 +79,8 @@ static void tell_pause_end(const struct reporter *reporter, const struct listed 
 static void tell_change(const struct reporter *reporter, const struct listed *before,
                         const struct listed *now)
 {
-    char old_holder[ESCAPED_SIZE + 64];
-    char new_holder[ESCAPED_SIZE + 64];
+    char old_holder[HOLDER_TEXT_SIZE];
+    char new_holder[HOLDER_TEXT_SIZE];
     bool was_held = info_is_held(&before->info) && !info_is_pause(&before->info);
 
     tell_pause_end(reporter, before, now);
@@ -191,7 +191,7 @@ static void check_token(const struct reporter *reporter, const struct listed *be
 static void compare(const struct reporter *reporter, const struct listed *before,
                     struct listed *now, struct instant asked)
 {
-    char holder[ESCAPED_SIZE + 64];
+    char holder[HOLDER_TEXT_SIZE];
     char lease[DURATION_TEXT_SIZE];
 
     check_token(reporter, before, now);
@@ -224,7 +224,7 @@ void changes_tell(const struct listing *before, struct listing *now, struct inst
                   change_function told, void *user)
 {
     struct reporter reporter = {told, user};
-    char holder[ESCAPED_SIZE + 64];
+    char holder[HOLDER_TEXT_SIZE];
     size_t i = 0;
     size_t j = 0;
 
