@@ -1,4 +1,4 @@
-/* frame.c - the common steps of the commands that inspect locks without acquiring them. */
+/* frame.c - the common steps of the commands that open a store, do one thing and end. */
 #include "commands/frame.h"
 
 #include "options/wording.h"

@@ -1,5 +1,4 @@
-/* frame.h - the common steps of the commands that inspect locks without acquiring them, such as
- * show and list. */
+/* frame.h - the common steps of the commands that open a store, do one thing and end. */
 #ifndef COMMANDS_FRAME_H
 #define COMMANDS_FRAME_H
 

@@ -39,7 +39,7 @@ struct hold_file {
     char boot[BOOT_TEXT_SIZE];   /* the boot in which these instants were measured */
     struct process holder;       /* the background process; pid 0 if the lock needs none */
     /* The PID namespace of the background process, if that process keeps a flock on the file;
-     * otherwise "" (see liveness.c). */
+     * otherwise "" (see background_control.c). */
     char pid_namespace[PROCESS_NAMESPACE_SIZE];
     uint64_t token;
     ddblock_client_options client; /* what a release needs: kind, lease, drift and forget */

@@ -1,7 +1,8 @@
 /* keeper.c - the process between ddblock and the command.
  *
  * It was forked from a process with threads, so it takes no mutex: no malloc, no messages, and no
- * call of the library (signal-safety(7); execvpe of glibc allocates on the stack). */
+ * call of the library (signal-safety(7); execvpe of glibc allocates on the stack). Only the child
+ * in report_death prints a message. */
 #include "supervisor/keeper.h"
 
 #include <errno.h>
