@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <sys/time.h>
 
+#include "base/clock.h"
 #include "support/dynamodb.h"
 #include "support/storm.h"
 
@@ -104,6 +105,7 @@ TEST_ON_MAIN_EMULATOR(a_request_without_a_reply_holds_up_no_call)
     struct table table;
     ddblock_client *client;
     ddblock_lock *stalled = NULL;
+    struct instant end;
     ddblock_metrics metrics;
     ddblock_error error = {0};
 
@@ -112,7 +114,9 @@ TEST_ON_MAIN_EMULATOR(a_request_without_a_reply_holds_up_no_call)
     fault_proxy_tell(&table.proxy, "on UpdateItem 1 stall match stalled");
     expect_status(ddblock_acquire_start(client, &id, NULL, &stalled, &error), DDBLOCK_OK, &error);
     (void)fault_proxy_await(&table.proxy, "faults", 1);
-    for (int i = 0; i < 10; i++) {
+    /* That request is given up after 5 s, so a distant Region has time for fewer rounds. */
+    end = instant_add(clock_now(), duration_from_ms(2000));
+    for (int i = 0; i < 10 && instant_before(clock_now(), end); i++) {
         expect_status(ddblock_release(acquire(client, "other"), &error), DDBLOCK_OK, &error);
     }
     assert_int_equal(ddblock_store_metrics(table.proxied, &metrics), DDBLOCK_OK);
