@@ -3,6 +3,6 @@
 
 load pytest
 
-@test "pytest: locks, asyncio and the decorator" {
+@test "pytest: locks, asyncio, the decorator and AWS" {
     run_pytest test "${BASIC_FILES[@]}"
 }
