@@ -116,6 +116,26 @@ test("a reply after the loss does not revive the lock, but its guid serves the r
     assert.strictEqual(s.puts[2].ExpressionAttributeValues[":guid"], s.puts[1].Item.guid);
 });
 
+for (const succeeds of [true, false])
+{
+    test(`a heartbeat that ${succeeds ? "succeeds" : "fails"} after the loss and the release leaves the lock free`, async () =>
+    {
+        const s = new Scenario();
+        const lock = s.listenTo(await s.acquire());
+
+        s.replyMs = 2 * LEASE_MS;
+        await s.clock.pass(LEASE_MS);
+        s.replyMs = 5;
+        await Promise.all([lock.release(), s.clock.pass(s.replyMs)]);
+        s.failure = succeeds ? undefined : new Error("refused");
+        await s.clock.pass(3 * LEASE_MS);
+        const [, heartbeat, , ...later] = s.puts;
+
+        assert.deepStrictEqual(later.map(put => [put.Item.leaseDurationMs, put.ExpressionAttributeValues[":guid"]]),
+            succeeds ? [[1, heartbeat.Item.guid]] : []);
+    });
+}
+
 test("acquireLocks fails if a heartbeat of its first lock hangs", async () =>
 {
     const s = new Scenario();
