@@ -14,7 +14,7 @@ function(new_test name program)
     endif()
     add_test(NAME ${name} COMMAND ${program} ${ARGN})
     # ctest ignores the exit status of a test that has a PASS_REGULAR_EXPRESSION.
-    set_property(TEST ${name} PROPERTY FAIL_REGULAR_EXPRESSION "\nLEFT BEHIND: ")
+    set_property(TEST ${name} PROPERTY FAIL_REGULAR_EXPRESSION "LEFT BEHIND: [0-9]")
 endfunction()
 
 # Gives the test the label "basic" if test/basic lists it.

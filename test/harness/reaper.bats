@@ -33,6 +33,11 @@ reaper() {
     [ ! -e "/proc/$(<left)" ]
 }
 
+@test "an old suite that is known to leave a process keeps its status, and the process is ended" {
+    DDBLOCK_TEST_MAY_LEAVE=1 run -0 reaper 'sleep 987 & echo $! >left'
+    [ ! -e "/proc/$(<left)" ]
+}
+
 @test "no test is added without the reaper" {
     cd "$ROOT"
     run -1 grep -r --include=CMakeLists.txt --exclude-dir=node_modules 'add_test(' test examples bench

@@ -1,6 +1,10 @@
 # A test for each suite of the last release, such as last_release_cli_run. See suite.py.
 set(last_release 2e458da7) # 0.10.0
 
+# Its suites that leave a process behind, and cannot be corrected any more. In cli_lost, the case "after a suspend all
+# of the job is stopped, and continued" never ends its job.
+set(may_leave cli_lost)
+
 set(suite python3 ${CMAKE_CURRENT_SOURCE_DIR}/suite.py ${last_release})
 execute_process(COMMAND ${suite} OUTPUT_VARIABLE names ERROR_QUIET)
 separate_arguments(names UNIX_COMMAND "${names}")
@@ -11,5 +15,8 @@ foreach(name ${names})
     new_test(last_release_${name}
              ${PROJECT_SOURCE_DIR}/test/support/keep_files.sh ${suite} ${PROJECT_BINARY_DIR} ${name})
     set_tests_properties(last_release_${name} PROPERTIES LABELS "last_release;long" SKIP_RETURN_CODE 77)
+    if(name IN_LIST may_leave)
+        set_property(TEST last_release_${name} PROPERTY ENVIRONMENT DDBLOCK_TEST_MAY_LEAVE=1)
+    endif()
 endforeach()
 apply_test_lists()
