@@ -22,6 +22,7 @@ class Scenario
     losses = []; /* the times of the "lost" events */
     replyMs = 5; /* how long a put takes */
     failure; /* the error that a put gets */
+    isClosed = false; /* a put throws */
 
     /** @param {object} [options] of the client */
     constructor(options)
@@ -30,6 +31,7 @@ class Scenario
             get: ({ Key }, done) => done(null, Key.id === "busy" ? { Item: { fencingToken: 1, leaseDurationMs: 600000 } } : {}),
             put: (request, done) =>
             {
+                assert(!this.isClosed);
                 this.puts.push(request);
                 this.clock.setTimeout(() => done(this.failure), this.replyMs);
             },
@@ -135,6 +137,19 @@ for (const succeeds of [true, false])
             succeeds ? [[1, heartbeat.Item.guid]] : []);
     });
 }
+
+test("that heartbeat crashes no program that has closed its client after the release", async () =>
+{
+    const s = new Scenario();
+    const lock = s.listenTo(await s.acquire());
+
+    s.replyMs = 2 * LEASE_MS;
+    await s.clock.pass(LEASE_MS);
+    s.replyMs = 5;
+    await Promise.all([lock.release(), s.clock.pass(s.replyMs)]);
+    s.isClosed = true;
+    await assert.doesNotReject(s.clock.pass(3 * LEASE_MS));
+});
 
 test("acquireLocks fails if a heartbeat of its first lock hangs", async () =>
 {
