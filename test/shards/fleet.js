@@ -178,7 +178,8 @@ class Fleet
             if (ended || performance.now() - began > WAIT_MS_MAX)
             {
                 const states = this.workers.map(worker =>
-                    `worker ${worker.pid}: ${this.resource.shareOf(worker)} shards, status ${worker.exitCode}\n${worker.log.slice(-2000)}`);
+                    `worker ${worker.pid}: ${this.resource.shareOf(worker)} shards, status ${worker.exitCode}, ` +
+                    `signal ${worker.signalCode}\n${worker.log.slice(-2000)}`);
 
                 assert.fail(`${what} did not happen\n${states.join("\n")}`);
             }
