@@ -3,6 +3,7 @@
 
 #include <signal.h>
 #include <sqlite3.h>
+#include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -10,6 +11,9 @@
 #include "store/open.h"
 #include "support/child.h"
 #include "support/temp_dir.h"
+
+/* While other tests take and drop file locks, one look can miss the writer: see find_writer(). */
+enum { LOOKS_MAX = 10 };
 
 static bool open_store(const char *path, struct backend **ret_store)
 {
@@ -66,10 +70,11 @@ TEST(a_process_that_was_stopped_while_it_wrote_is_named)
 {
     struct backend *store = NULL;
     struct temp_dir dir;
-    struct store_reply reply;
+    struct store_reply reply = {0};
     char writer[64];
     char found[300] = "";
     ddblock_file_options options;
+    ddblock_status examined = DDBLOCK_OK;
     int status = 0;
     pid_t child;
 
@@ -81,13 +86,18 @@ TEST(a_process_that_was_stopped_while_it_wrote_is_named)
     assert_int_equal(waitpid(child, &status, WUNTRACED), child);
     assert_true(WIFSTOPPED(status));
     assert_true(open_store(dir.file, &store));
-    reply = acquire(store, 50);
-    assert_int_equal(reply.outcome.kind, OUTCOME_FAILED);
     (void)snprintf(writer, sizeof(writer), "it is busy: process %d was stopped", (int)child);
+    for (int look = 0; look < LOOKS_MAX && strstr(reply.message, writer) == NULL; look++) {
+        reply = acquire(store, 50);
+        assert_int_equal(reply.outcome.kind, OUTCOME_FAILED);
+    }
     assert_contains(reply.message, writer);
     ddblock_file_options_init(&options);
     options.path = dir.file;
-    assert_int_equal(ddblock_file_examine(&options, keep_bad, found, NULL), DDBLOCK_UNAVAILABLE);
+    for (int look = 0; look < LOOKS_MAX && examined == DDBLOCK_OK; look++) {
+        examined = ddblock_file_examine(&options, keep_bad, found, NULL);
+    }
+    assert_int_equal(examined, DDBLOCK_UNAVAILABLE);
     (void)snprintf(writer, sizeof(writer), "process %d was stopped", (int)child);
     assert_contains(found, writer);
 

@@ -21,7 +21,10 @@ enum { WRITE_LOCK = 120 };
 
 /* Returns the process that has the write lock, or 0 if there is none or it is not visible here, as
  * in another container. It reads /proc/locks, because fcntl() needs a descriptor, and closing that
- * would drop the locks of this process (howtocorrupt.html, section 2.2). */
+ * would drop the locks of this process (howtocorrupt.html, section 2.2).
+ *
+ * It can also miss the writer if other locks are dropped meanwhile, since each read() continues at
+ * a position in the list as it is then (Linux, fs/locks.c, locks_start). */
 static int find_writer(const char *path)
 {
     char index[PATH_WITH_SUFFIX_SIZE];
