@@ -14,6 +14,7 @@
 #include <ddblock/ddblock.h>
 
 #include "support/testing.h"
+#include "unit/net/silent_port.h"
 
 #define NAME_UNKNOWN ""
 #define NAME_HANGS   NULL
@@ -36,6 +37,12 @@ static void network_reset(void)
     network.ignores_ipv6 = network.ignores_book = false;
     network.book_lookups = network.curl_lookups = 0;
     network.dials = network.lost_dials = 0;
+}
+
+static inline void network_lose_dials(int count)
+{
+    skip_unless_packets_can_be_dropped();
+    network.lost_dials = count;
 }
 
 static struct addrinfo *list_addresses(const char *text, int family, uint16_t port)

@@ -59,7 +59,7 @@ BY_NAME(a_different_answer_restarts_a_request_that_is_dialling)
 {
     learn(OLD);
     reconnect_after(EXPIRED_S, NAME_HANGS);
-    network.lost_dials = 1;
+    network_lose_dials(1);
     (void)submit((struct http_request){.search_until = in_ms(1)});
     RUN_UNTIL(network.dials == 1);
     network.answer = NEW;
@@ -103,7 +103,7 @@ static void recover_by_spare(const char *addresses)
     learn(addresses);
     break_a_request();
     age_answer(0, addresses);
-    network.lost_dials = 2;
+    network_lose_dials(2);
     (void)submit((struct http_request){0});
     expect_good_reply();
     assert_int_equal(network.dials, 4);
@@ -135,10 +135,10 @@ BY_NAME(connecting_gets_more_time_after_it_has_timed_out)
 {
     learn(OLD);
     break_a_request();
-    network.lost_dials = INT32_MAX;
+    network_lose_dials(INT32_MAX);
     (void)submit((struct http_request){0});
     expect_failure(http_case_next_reply(&c), HTTP_NOT_SENT, "cannot reach");
-    network.lost_dials = 0;
+    network_lose_dials(0);
     (void)submit(
         (struct http_request){.give_up_at = in_ms(0), .patient_until = in_ms(PATIENCE_MS)});
     expect_good_reply();
@@ -148,7 +148,7 @@ BY_NAME(a_request_that_ends_while_it_dials_counts_as_unconnected)
 {
     learn(OLD);
     end_connections();
-    network.lost_dials = 1;
+    network_lose_dials(1);
     (void)submit((struct http_request){0});
     RUN_UNTIL(network.dials == 1);
     expect_failure(time_out(), HTTP_NOT_SENT, "timed out while connecting");
@@ -178,7 +178,7 @@ BY_NAME(a_probe_that_is_refused_goes_back_to_the_open_connection)
 BY_NAME(a_heartbeat_stops_probing_in_time_to_go_back)
 {
     make_probe_due();
-    network.lost_dials = INT32_MAX;
+    network_lose_dials(INT32_MAX);
     (void)submit((struct http_request){.search_until = in_ms(0), .give_up_at = in_ms(2000)});
     expect_good_reply();
 }

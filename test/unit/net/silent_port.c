@@ -1,6 +1,7 @@
 /* silent_port.c - a TCP port on the loopback that drops all packets, until it is told to answer. */
 #include "unit/net/silent_port.h"
 
+#include <errno.h>
 #include <netinet/in.h>
 #include <poll.h>
 #include <stdbool.h>
@@ -19,8 +20,23 @@ static void require_ttl(const struct silent_port *port, int ttl)
                      0);
 }
 
+/* QEMU's user mode does not know the option (linux-user/syscall.c, do_setsockopt). */
+void skip_unless_packets_can_be_dropped(void)
+{
+    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    bool unknown =
+        setsockopt(fd, IPPROTO_IP, IP_MINTTL, &(int){0}, sizeof(int)) != 0 && errno == ENOPROTOOPT;
+
+    (void)close(fd);
+    if (unknown) {
+        skip();
+    }
+}
+
 struct silent_port silent_port_open(int family)
 {
+    skip_unless_packets_can_be_dropped();
+
     struct sockaddr_in v4 = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
     struct sockaddr_in6 v6 = {.sin6_family = AF_INET6, .sin6_addr = IN6ADDR_LOOPBACK_INIT};
     struct silent_port port = {.listener = socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0),

@@ -10,7 +10,10 @@ struct silent_port {
     socklen_t size;
 };
 
-/* family is AF_INET or AF_INET6. Skips the test if this machine lacks it. */
+/* Skips the test if sockets cannot be made to drop packets here. */
+void skip_unless_packets_can_be_dropped(void);
+
+/* family is AF_INET or AF_INET6. Skips the test if this machine lacks it, or as above. */
 struct silent_port silent_port_open(int family);
 
 void silent_port_answer(const struct silent_port *port);
