@@ -9,7 +9,9 @@
  *
  * The main emulator is ministack, or dynoxide if DDBLOCK_TEST_EMULATOR says so. It has separate tables
  * for each access key and Region. install_emulators in scripts/dependencies.sh installs them.
- * With DDBLOCK_TEST_EMULATOR=none, the command only gets that environment. */
+ * With DDBLOCK_TEST_EMULATOR=none, the command only gets that environment.
+ *
+ * A test that needs a ministack with other settings calls startMinistack, and in the end stopEmulators. */
 "use strict";
 
 const { spawn } = require("child_process");
@@ -22,7 +24,8 @@ const { isolated } = require("./environment.js");
 const { answers } = require("./stalls.js");
 
 const MODULES = path.join(__dirname, "..", "npm", "node_modules");
-const BUILD = path.join(__dirname, "..", "..", "build");
+const ROOT = path.join(__dirname, "..", "..");
+const BUILD = path.join(ROOT, "build");
 const EMULATOR = process.env.DDBLOCK_TEST_EMULATOR || "ministack";
 
 /* A start takes a second or two, but far longer on an overloaded machine. */
@@ -94,7 +97,7 @@ function sleep(ms)
 }
 
 /* Starts one emulator; returns its endpoint. */
-async function startEmulator(name, logDir, command, argumentsFor, environmentFor = () => process.env)
+async function startEmulator(name, logDir, command, argumentsFor, env = process.env)
 {
     const end = Date.now() + START_MS_MAX;
 
@@ -102,7 +105,7 @@ async function startEmulator(name, logDir, command, argumentsFor, environmentFor
     {
         const port = await freePort();
         const endpoint = `http://127.0.0.1:${port}`;
-        const child = start(name, logDir, command, argumentsFor(port), environmentFor(port));
+        const child = start(name, logDir, command, argumentsFor(port), env);
         /* Asked only while our own child lives: another's emulator may have the port. */
         while (children.has(child) && Date.now() < end)
         {
@@ -125,33 +128,25 @@ function dynaliteArguments(port)
     return ["-e", program];
 }
 
-/* By itself ministack listens on every address, opens further ports for MQTT and SFTP, removes Docker
- * containers that have its labels, and runs any scripts in two directories (ministack/app.py,
- * _handle_lifespan). It gets none of the caller's environment, which could turn on more. */
-function startMinistack(logDir)
+/* Returns its endpoint. The variables add to those of scripts/ministack.sh, or replace them. */
+function startMinistack(logDir, variables = {}, pythonArguments = ["-m", "ministack"])
 {
+    const assignments = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
     const python = path.join(BUILD, "venv/ministack/bin/python");
-    const scripts = ["/docker-entrypoint-initaws.d", "/etc/localstack/init"].find(fs.existsSync);
 
-    if (scripts !== undefined)
-    {
-        throw new Error(`ministack is not started: it would run the scripts in ${scripts}`);
-    }
-    return startEmulator("ministack", logDir, python, () => [path.join(__dirname, "ministack_by_key.py")], port => ({
-        BIND_HOST: "127.0.0.1",
-        GATEWAY_PORT: port,
-        DOCKER_HOST: "unix:///nonexistent",
-        IOT_MTLS_ENABLED: "0",
-        SFTP_ENABLED: "0",
-        SERVICES: "dynamodb",
-        TMPDIR: path.resolve(logDir)
-    }));
+    return startEmulator("ministack", logDir, path.join(ROOT, "scripts/ministack.sh"),
+        port => [port, path.resolve(logDir), ...assignments, python, ...pythonArguments]);
+}
+
+function startMinistackByKey(logDir)
+{
+    return startMinistack(logDir, {}, [path.join(__dirname, "ministack_by_key.py")]);
 }
 
 async function startDynoxide(logDir)
 {
     const startOne = number => startEmulator(`dynoxide-${number}`, logDir, path.join(BUILD, "tools/bin/dynoxide"),
-        port => ["--host", "127.0.0.1", "--port", port], () => ({}));
+        port => ["--host", "127.0.0.1", "--port", port], {});
     const first = await startOne(0); /* now, to fail early if it is not installed */
 
     return frontByKey(number => number === 0 ? first : startOne(number));
@@ -160,7 +155,7 @@ async function startDynoxide(logDir)
 /* Returns the variables that name the emulators. */
 async function startEmulators(logDir)
 {
-    const startMain = { ministack: startMinistack, dynoxide: startDynoxide }[EMULATOR];
+    const startMain = { ministack: startMinistackByKey, dynoxide: startDynoxide }[EMULATOR];
 
     if (EMULATOR === "none")
     {
@@ -176,6 +171,11 @@ async function startEmulators(logDir)
     ]);
 
     return { DDBLOCK_TEST_DYNAMODB_ENDPOINT: dynamodb, DDBLOCK_TEST_DYNALITE_ENDPOINT: dynalite };
+}
+
+function stopEmulators()
+{
+    children.forEach(child => child.kill("SIGKILL")); /* they keep nothing */
 }
 
 /* The runners in the command isolate themselves again, since it may be a shell in which the developer sets more. */
@@ -227,25 +227,26 @@ async function main()
     {
         fail(error.message);
     }
-    for (const child of children)
-    {
-        child.kill("SIGKILL"); /* they keep nothing */
-    }
+    stopEmulators();
     process.exit(); /* a process that the command left behind may still be connected to the front */
 }
 
 /* The command decides what a signal does; before it runs, the emulators end, and we with them. */
-for (const signal of SIGNALS)
+function onSignal(signal)
 {
-    process.on(signal, () =>
+    stopping = true;
+    if (commandChild !== null)
     {
-        stopping = true;
-        if (commandChild !== null)
-        {
-            commandChild.kill(signal);
-            return;
-        }
-        children.forEach(child => child.kill("SIGKILL"));
-    });
+        commandChild.kill(signal);
+        return;
+    }
+    stopEmulators();
 }
-main();
+
+if (require.main === module)
+{
+    SIGNALS.forEach(signal => process.on(signal, onSignal));
+    main();
+}
+
+module.exports = { startMinistack, stopEmulators };
