@@ -41,7 +41,7 @@ static void on_log(void *user, ddblock_log_level level, const char *message)
 /* The token orders the leaders, and the step orders the writes of one leader. So a write that is in
  * doubt may be repeated, and cannot undo a later step if it arrives late.
  *
- * This request contains only numbers. For text, use a JSON library, as fenced_commit.c does. */
+ * This request contains only numbers. For text, use a JSON library, as read_and_commit.c does. */
 static ddblock_status write_status(ddblock_client *client, uint64_t token, uint64_t step,
                                    ddblock_error *error)
 {

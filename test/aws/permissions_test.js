@@ -135,7 +135,7 @@ async function sendFence({ env, ddblock })
 {
     await ddblock(`table create ${TABLE}-fence`).ended;
     await ddblock(`table create ${TABLE}-data`).ended;
-    const example = start(path.join(BUILD, "examples/example_fenced_write"),
+    const example = start(path.join(BUILD, "examples/example_late_commit"),
         [`${TABLE}-fence`, `${TABLE}-data`], { env, detached: true });
 
     await Promise.race([once(example.stdout, "data"), example.ended]);

@@ -307,15 +307,15 @@ start_emulator() {
     local item transaction
     item=$(block docs/fencing.md UpdateItem c | grep . | sed 's/^/    /')
     transaction=$(block docs/fencing.md TransactItems c | grep . | sed 's/^/    /')
-    [[ -n $item && $(grep . "$ROOT/examples/fenced_item.c") == *"$item"* ]]
-    [[ -n $transaction && $(grep . "$ROOT/examples/fenced_write.c") == *"$transaction"* ]]
+    [[ -n $item && $(grep . "$ROOT/examples/late_write.c") == *"$item"* ]]
+    [[ -n $transaction && $(grep . "$ROOT/examples/late_commit.c") == *"$transaction"* ]]
 }
 
 @test "fencing.md: on the README's emulator, an item refuses a late write, and the service hands over" {
     start_emulator
     ddblock table create locks
-    cp "$ROOT"/examples/fenced_{item,service}.c .
-    block docs/fencing.md 'cc fenced_item.c' | does_what_it_shows
+    cp "$ROOT"/examples/{late_write,fenced_service}.c .
+    block docs/fencing.md 'cc late_write.c' | does_what_it_shows
 
     block docs/fencing.md 'cc fenced_service.c' >shown
     head -n 1 shown | does_what_it_shows
@@ -346,7 +346,7 @@ start_emulator() {
     cp -r "$ROOT/examples" .
     cd examples
     sessions examples/README.md | tee lines | does_what_it_shows
-    for file in {,loops/}*.{c,cpp}; do
+    for file in {,demo/,loops/}*.{c,cpp}; do
         grep -F " $file " lines
     done
 }
@@ -356,7 +356,7 @@ start_emulator() {
     flags=$(pkg-config --cflags ddblock jansson libuv libevent glib-2.0 libsystemd) ||
         skip 'the library of an event loop is missing'
     # shellcheck disable=SC2086 # into words
-    cc -std=c17 -Wall -Werror -fsyntax-only $flags ./*.c "$ROOT"/examples/{,loops/,shards/}*.c
+    cc -std=c17 -Wall -Werror -fsyntax-only $flags ./*.c "$ROOT"/examples/{,demo/,loops/,shards/}*.c
 }
 
 @test "cpp.md: the first program runs, compiled as the page says" {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# examples.bats - examples/fenced_write.c on the main emulator, and how the examples that use a table report failures.
+# examples.bats - examples/late_commit.c on the main emulator, and how the examples that use a table report failures.
 
 load helpers
 
@@ -9,28 +9,28 @@ setup() {
     PATH=$BUILD/examples:$PATH
 }
 
-@test "fenced_write: a write is sent again after a conflict, and the late one is refused" {
+@test "late_commit: a write is sent again after a conflict, and the late one is refused" {
     "$DDBLOCK" table create locks
     "$DDBLOCK" table create data
-    run -0 node "$ROOT/test/docs/with_conflicts.js" 2 example_fenced_write locks data
+    run -0 node "$ROOT/test/docs/with_conflicts.js" 2 example_late_commit locks data
     [ "$output" = 'first, token 1: committed
 second, token 2: committed
 first, token 1: fenced off
 4 transactions' ] # The late one is not even sent, since its lease has ended.
 }
 
-@test "fenced_write: endless conflicts and a missing table of data are failures" {
+@test "late_commit: endless conflicts and a missing table of data are failures" {
     "$DDBLOCK" table create locks
-    run -1 node "$ROOT/test/docs/with_conflicts.js" 99999 example_fenced_write locks data
+    run -1 node "$ROOT/test/docs/with_conflicts.js" 99999 example_late_commit locks data
     [[ $output == 'write: '*TransactionConflict* ]]
-    run -1 node "$ROOT/test/docs/with_conflicts.js" 0 example_fenced_write locks data
+    run -1 node "$ROOT/test/docs/with_conflicts.js" 0 example_late_commit locks data
     [[ $output == 'write: '*ResourceNotFound* && ${lines[-1]} == '1 transactions' ]]
 }
 
 # shellcheck disable=SC2086 # into words
 @test "a missing table of locks, and a store that does not open, are reported" {
     local command
-    for command in first_lock fenced_item fenced_service 'fenced_commit title' 'fenced_write locks data' holder \
+    for command in first_lock late_write fenced_service 'read_and_commit title' 'late_commit locks data' holder \
         'leader locks here' table 'shards locks 8 2000'; do
         run -1 example_$command
         [[ $output == *'there is no table'* ]]
@@ -42,7 +42,7 @@ first, token 1: fenced off
 # shellcheck disable=SC2086 # into words
 @test "wrong arguments are reported" {
     local command
-    for command in fenced_commit $'fenced_commit \xff' fenced_write 'fenced_write locks' leader 'table 10s' 'table 1 2'; do
+    for command in read_and_commit $'read_and_commit \xff' late_commit 'late_commit locks' leader 'table 10s' 'table 1 2'; do
         run -64 example_$command
         [[ $output == usage:* ]]
     done

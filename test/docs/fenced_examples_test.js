@@ -1,4 +1,4 @@
-/* fenced_examples_test.js - examples/fenced_service.c on the README's emulator, and examples/fenced_commit.c on the main
+/* fenced_examples_test.js - examples/fenced_service.c on the README's emulator, and examples/read_and_commit.c on the main
  * one: with roles and the manual's permissions, and through late writes, lost replies and outages. */
 "use strict";
 
@@ -227,15 +227,15 @@ describe("fenced_service", { skip: !DYNALITE }, () =>
     });
 });
 
-describe("fenced_commit", { skip: !MAIN }, () =>
+describe("read_and_commit", { skip: !MAIN }, () =>
 {
     it("keeps any text, and the titles of simultaneous runs", async t =>
     {
         const account = await newAccount(t, MAIN);
         const titles = ['"}], "x": [{"', "back\\slash\t%s", "Grüße 🔒"];
 
-        await Promise.all(titles.map(title => expectEnd(account.start("fenced_commit", title), 0, /^1\. /m)));
-        const { output } = await account.start("fenced_commit", titles[0]).ended;
+        await Promise.all(titles.map(title => expectEnd(account.start("read_and_commit", title), 0, /^1\. /m)));
+        const { output } = await account.start("read_and_commit", titles[0]).ended;
 
         assert.deepEqual(output.trim().split("\n").map(line => line.slice("1. ".length)).sort(), titles.sort());
     });
@@ -246,9 +246,9 @@ describe("fenced_commit", { skip: !MAIN }, () =>
         const statement = JSON.parse(/^\{"Effect".*/m.exec(read("docs/fencing.md"))[0]);
 
         allowOnly(account, LOCK_POLICY, ["GetItem", "UpdateItem"]);
-        await expectEnd(account.start("fenced_commit", "title"), 1, /^DENIED/);
+        await expectEnd(account.start("read_and_commit", "title"), 1, /^DENIED/);
         allowOnly(account, [...LOCK_POLICY, statement], ["GetItem", "UpdateItem"]);
-        await expectEnd(account.start("fenced_commit", "title"), 0, /^1\. title\n$/);
+        await expectEnd(account.start("read_and_commit", "title"), 0, /^1\. title\n$/);
     });
 
     for (const applied of [true, false])
@@ -256,7 +256,7 @@ describe("fenced_commit", { skip: !MAIN }, () =>
         it(`settles a doubt about a commit that was ${applied ? "applied" : "not applied"}`, async t =>
         {
             const account = await newAccount(t, MAIN);
-            const example = account.start("fenced_commit", "title");
+            const example = account.start("read_and_commit", "title");
             const commit = await catchWrite(account);
 
             /* The retries are denied, which leaves the doubt, until the example reads again. */
@@ -274,7 +274,7 @@ describe("fenced_commit", { skip: !MAIN }, () =>
             }
             commit.answer(null);
             await expectEnd(example, 0, /^IN_DOUBT/m);
-            await expectEnd(account.start("fenced_commit", "next"), 0, /^1\. title\n2\. next\n$/);
+            await expectEnd(account.start("read_and_commit", "next"), 0, /^1\. title\n2\. next\n$/);
         });
     }
 });

@@ -81,5 +81,5 @@ was_isolated() {
 }
 
 @test "every suite of bats loads the prelude or a helper" {
-    diff /dev/null <(grep -L '^load ' "$ROOT"/{test,examples}/*/*.bats)
+    diff /dev/null <(grep -L '^load ' "$ROOT"/test/*/*.bats)
 }

@@ -1,4 +1,4 @@
-/* fenced_commit.c - reads an item, changes it and commits it under a lock: fenced_commit TITLE
+/* read_and_commit.c - reads an item, changes it and commits it under a lock: read_and_commit TITLE
  *
  * It adds the title to a list in the table "reports", unless the list already has it. Jansson
  * builds the request, so a title may contain quotes or any other text. See docs/fencing.md. */
@@ -122,7 +122,7 @@ static ddblock_status take_a_turn(ddblock_client *client, json_t *title)
 {
     ddblock_lock *lock = NULL;
     ddblock_error error;
-    ddblock_status status = ddblock_acquire_named(client, "contents", WAIT_MS, &lock, &error);
+    ddblock_status status = ddblock_acquire_named(client, "editor", WAIT_MS, &lock, &error);
 
     if (status == DDBLOCK_OK) {
         status = add_title(client, lock, title, &error);
@@ -156,7 +156,7 @@ int main(int argc, char **argv)
     ddblock_error error;
 
     if (title == NULL) {
-        fprintf(stderr, "usage: fenced_commit TITLE (in UTF-8)\n");
+        fprintf(stderr, "usage: read_and_commit TITLE (in UTF-8)\n");
         return 64;
     }
 

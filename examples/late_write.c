@@ -1,4 +1,4 @@
-/* fenced_item.c - an item refuses the write of an earlier holder: fenced_item
+/* late_write.c - an item refuses the write of an earlier holder: late_write
  *
  * It takes a lock in the table "locks" twice, and each time writes to an item of the table
  * "reports". Then it writes with the first token again. The exit status is 0 if only that late
@@ -39,7 +39,7 @@ static uint64_t take_a_turn(ddblock_client *client, int pages)
     ddblock_lock *lock = NULL;
     ddblock_error error;
 
-    if (ddblock_acquire_named(client, "example", 15000, &lock, &error) != DDBLOCK_OK) {
+    if (ddblock_acquire_named(client, "example-writer", 15000, &lock, &error) != DDBLOCK_OK) {
         fprintf(stderr, "acquire: %s\n", error.message);
         return 0;
     }

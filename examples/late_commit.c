@@ -1,6 +1,6 @@
-/* fenced_write.c - refuses the write of a holder that slept through its lease.
+/* late_commit.c - refuses the write of a holder that slept through its lease.
  *
- *     fenced_write LOCKS DATA
+ *     late_commit LOCKS DATA
  *
  * Two processes write to an item of the table DATA, guarded by a lock in the table LOCKS. The first
  * is stopped between its last check of the lock and its write. The second takes the lock over.
@@ -22,7 +22,7 @@ enum {
 };
 
 /* Writes on the condition that the lock is still ours when DynamoDB carries out the write. Neither
- * text may need escaping in JSON; fenced_commit.c shows how to send any text. */
+ * text may need escaping in JSON; read_and_commit.c shows how to send any text. */
 static ddblock_status write_fenced(ddblock_lock *lock, const char *table, const char *who)
 {
     char json[JSON_SIZE]; /* If the request is cut short, the commit refuses it. */
@@ -54,7 +54,7 @@ static ddblock_lock *acquire(const char *lock_table)
         fprintf(stderr, "open: %s\n", error.message);
         return NULL;
     }
-    if (ddblock_acquire_named(client, "report", WAIT_MS, &lock, &error) != DDBLOCK_OK) {
+    if (ddblock_acquire_named(client, "report-writer", WAIT_MS, &lock, &error) != DDBLOCK_OK) {
         fprintf(stderr, "acquire: %s\n", error.message);
     }
     ddblock_client_close(client); /* A lock keeps its client alive. */
@@ -101,7 +101,7 @@ int main(int argc, char **argv)
     int status = 0;
 
     if (argc != 3) {
-        fprintf(stderr, "usage: fenced_write LOCKS DATA\n");
+        fprintf(stderr, "usage: late_commit LOCKS DATA\n");
         return 64;
     }
     setvbuf(stdout, NULL, _IOLBF, 0);

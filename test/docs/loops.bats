@@ -1,6 +1,6 @@
 # loops.bats - runs the job of the examples in one loop, the program $EXAMPLE.
 
-load ../../test/cli/helpers
+load ../cli/helpers
 
 setup() {
     use_file
