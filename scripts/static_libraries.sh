@@ -172,7 +172,8 @@ build_curl() {
 }
 
 # Fills $ROOT/licenses with the licences of all that gets linked in. Debian's list of copyrights adds those of single
-# files. Zig links in its compiler-rt, and glibc's start-up code.
+# files. Zig links in its compiler-rt, and glibc's start-up code, whose exception for linking is stated only in its
+# sources. LINKED_LICENSE in packages.sh must name the same licences.
 collect_licenses() {
     local package
     local -A file=([musl]=COPYRIGHT [openssl]=LICENSE.txt [sqlite3]=LICENSE.md [curl]=COPYING)
@@ -181,7 +182,9 @@ collect_licenses() {
     done
     [ "$LIBC" = glibc ] || return 0
     install -CDm644 -t "$ROOT/licenses/zig" "$(zig_directory)/LICENSE"
-    install -CDm644 -t "$ROOT/licenses/glibc" "$(zig_directory)/lib/libc/glibc/LICENSES"
+    install -CDm644 -t "$ROOT/licenses/glibc" "$(zig_directory)/lib/libc/glibc/LICENSES" \
+        /usr/share/common-licenses/LGPL-2.1
+    sed '/\*\//q' "$(zig_directory)/lib/libc/glibc/stdlib/atexit.c" >"$ROOT/licenses/glibc/NOTICE"
 }
 
 # recipe PACKAGE…: prints the way in which they are built.

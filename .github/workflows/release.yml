@@ -38,7 +38,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - name: Check the tag, the date and the address, and write the notes
+      - name: Check the tag, the date, the address and the maintainer, and write the notes
         run: scripts/release-notes "$GITHUB_REF_NAME" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" >notes.md
       - run: git config --global --add safe.directory '*' && scripts/release
       # The files are uploaded first, because the tests run the newest npm and pip, which are not pinned.

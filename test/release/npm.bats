@@ -32,13 +32,14 @@ takes_a_lock_in_memory() {
     run ! grep -vE ' (w |U (napi_|node_api_|uv_|.*@GLIBC_))' <(nm --dynamic --undefined-only "$ADDON")
 }
 
-@test "it and the layer carry the licences of what is linked in" {
+@test "it and the layer carry and declare the licences of what is linked in" {
     local package
     unzip -q "$ROOT/dist/ddblock-lambda-node-$(uname -m).zip"
     for package in node_modules/ddblock nodejs/node_modules/ddblock; do
         grep -q 'the ddblock authors' "$package/LICENSE"
         grep -q 'Apache License' "$package/bindings/node/prebuilt/licenses/openssl/LICENSE.txt"
         grep -q 'Daniel Stenberg' "$package/bindings/node/prebuilt/licenses/curl/COPYING"
+        grep -F '"license": "(MIT AND Apache-2.0 AND curl ' "$package/package.json"
     done
 }
 
