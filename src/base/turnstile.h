@@ -19,6 +19,9 @@ void turnstile_init(struct turnstile *turnstile);
  * limit has risen, those that wait enter first. False if the instant `until` comes first. */
 bool turnstile_enter(struct turnstile *turnstile, size_t limit, struct instant until);
 
+/* Like turnstile_enter, but returns false instead of waiting. */
+bool turnstile_try_enter(struct turnstile *turnstile, size_t limit);
+
 /* Only for a thread that has entered. */
 void turnstile_leave(struct turnstile *turnstile);
 
