@@ -23,6 +23,9 @@ void exclusive_set_timeout(struct ddblock_lock *writer, struct duration timeout)
 /* Implements lock_post for a writer. */
 void exclusive_post(struct ddblock_lock *writer, unsigned post);
 
+/* Asks for a heartbeat of each slot that has less than this much of its lease left. */
+void exclusive_renew(struct ddblock_lock *writer, int64_t below_ms);
+
 /* Returns the slot that the writer is waiting for, has failed to acquire, or has lost. */
 const struct lock_task *exclusive_contended(const struct ddblock_lock *writer);
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/status.h"
+#include "engine/report/messages.h"
 
 void view_init(struct lock_view *view)
 {
@@ -67,11 +68,18 @@ void view_set_cause(struct lock_view *view, const ddblock_error *cause)
     }
 }
 
+const char *view_cause_text(const struct lock_view *view, ddblock_status status)
+{
+    if (view->cause != NULL) {
+        return view->cause;
+    }
+    return status == DDBLOCK_CANCELLED ? ACQUISITION_CANCELLED : ddblock_status_text(status);
+}
+
 ddblock_status view_cause(const struct lock_view *view, ddblock_status status, ddblock_error *error)
 {
     if (status != DDBLOCK_OK) {
-        (void)status_set(error, status, "%s",
-                         view->cause != NULL ? view->cause : ddblock_status_text(status));
+        (void)status_set(error, status, "%s", view_cause_text(view, status));
     }
     return status;
 }
