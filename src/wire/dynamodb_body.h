@@ -12,6 +12,7 @@ struct dynamodb_body {
     struct buffer *text;  /* belongs to the caller */
     const char *open;     /* the parameter whose object or array is still open, or NULL */
     const char *open_end; /* its closing bracket */
+    const char *end;      /* the closing brackets of the whole body */
     bool failed;
 };
 
@@ -22,6 +23,10 @@ void dynamodb_body_begin(struct dynamodb_body *body, struct buffer *buffer, cons
 /* Like dynamodb_body_begin, but begins with another parameter instead of TableName. */
 void dynamodb_body_begin_with(struct dynamodb_body *body, struct buffer *buffer,
                               const char *parameter, const char *name);
+
+/* Begins a transaction whose only item is a ConditionCheck. The parameters go into that item. */
+void dynamodb_body_begin_check(struct dynamodb_body *body, struct buffer *buffer,
+                               const char *table);
 
 /* Ends the body. False if memory ran out or a string was not UTF-8. */
 bool dynamodb_body_end(struct dynamodb_body *body);

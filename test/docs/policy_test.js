@@ -31,6 +31,6 @@ test("the commands work, and doctor is brief", { skip: !ENDPOINT && "DDBLOCK_TES
     }
     const notes = (await ddblock("doctor")).output.match(/^note (?!connection|run).*/gm);
 
-    assert.strictEqual(notes.length, 3); /* legacy replicas, and the two actions of fail-closed locks */
+    assert.strictEqual(notes.length, 4); /* legacy replicas, fences, and the two actions of fail-closed locks */
     assert.deepStrictEqual(notes.filter(note => note.length > 90), []);
 });

@@ -118,11 +118,22 @@ static ddblock_status send_once(struct dynamodb_call *call, struct attempt *atte
     return judge(call, attempt, reply, error);
 }
 
-void dynamodb_call_begin_with(struct dynamodb_call *call, const char *parameter, const char *name)
+static void init_buffers(struct dynamodb_call *call)
 {
     buffer_init(&call->question, BODY_SIZE_MAX);
     buffer_init(&call->answer, HTTP_BODY_SIZE_MAX);
+}
+
+void dynamodb_call_begin_with(struct dynamodb_call *call, const char *parameter, const char *name)
+{
+    init_buffers(call);
     dynamodb_body_begin_with(&call->body, &call->question, parameter, name);
+}
+
+void dynamodb_call_begin_check(struct dynamodb_call *call)
+{
+    init_buffers(call);
+    dynamodb_body_begin_check(&call->body, &call->question, call->table->name);
 }
 
 void dynamodb_call_begin(struct dynamodb_call *call)
