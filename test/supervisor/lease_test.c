@@ -187,6 +187,24 @@ TEST(what_sigkill_does_not_end_is_waited_for_while_the_lock_is_held)
                "30000 release: lost, 76\n");
 }
 
+TEST(a_tree_that_is_killed_while_frozen_has_no_survivors)
+{
+    struct world w;
+
+    START(&w, .max_hold_ms = 11000);
+    world_signal(at(&w, 0), SIGSTOP);
+    w.store_down = true;
+    world_signal(at(&w, 10500), SIGCONT);
+    at(&w, 20000)->store_down = false;
+    EXPECT(&w, "9750 keeper: STOP all\n"
+               "10500 say frozen\n"
+               "11250 keeper: TERM all\n"
+               "11300 say max-hold\n"
+               "13750 KILL all\n"
+               "20010 say regained\n"
+               "20010 release: timed out, 124\n");
+}
+
 TEST(a_frozen_tree_is_killed_if_the_lock_had_another_holder)
 {
     struct world w;
