@@ -63,6 +63,24 @@ test("the npm package's own 25 tests, with nothing but the import changed", () =
     support.runJest(["original"], 25);
 });
 
+test("a write that is refused after close() ends the wait as cancelled, but other errors stay", async () =>
+{
+    for (const [error, code] of [[refused, "RequestAbortedError"], [boom, boom.code]])
+    {
+        const client = open({}, {
+            get: (_, callback) => callback(undefined, {}),
+            put: (_, callback) => setImmediate(() =>
+            {
+                client.close();
+                callback(error);
+            }),
+            delete() {}
+        });
+
+        await assert.rejects(client.acquireLock("a"), { code });
+    }
+});
+
 test("a mock that answers at once is answered at once", () =>
 {
     const said = [];
