@@ -46,3 +46,10 @@ runs_in_between() {
 @test "a run by hand between two scheduled times is not blamed on the zone" {
     on_both runs_in_between
 }
+
+@test "a broken run without a schedule is not blamed on the zone" {
+    use_dynamodb
+    runs "07 03:00" "07 03:00"
+    run -76 at "07 12:00:05" ddblock run --once-per 1h "$LOCK" -- "$DDBLOCK" break "${PLACE[@]}" --yes "$LOCK"
+    runs "08 03:00" "08 03:00"
+}
