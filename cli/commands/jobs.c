@@ -120,8 +120,8 @@ static ddblock_status read_named(struct jobs *jobs, ddblock_store *store, struct
     return status;
 }
 
-/* Reads each held lock of a lock file again, to detect dead holders. The store asks the kernel
- * whether a holder is alive when it reads a single lock, but not when it lists locks. */
+/* Reads the job of each held lock in a lock file again. The list has already asked the kernel
+ * whether the holders are alive, so this finds only what has changed since. */
 static ddblock_status check_holders(struct listing *found, ddblock_store *store,
                                     ddblock_error *error)
 {
