@@ -10,7 +10,7 @@ setup() {
     cp -r --parents CMakePresets.json scripts test/{live,support} "$BATS_TEST_TMPDIR"
     cd "$BATS_TEST_TMPDIR"
     mkdir -p build/release/{cli,test}
-    ln -s "$BUILD/test/live_signer" build/release/test
+    ln -s "$BUILD"/test/live_{signer,requests} build/release/test
     # The doctor's trial takes long, so a stand-in answers for it, except in the case with a real suite.
     printf '%s\n' '#!/bin/sh' '[ "$1" != doctor ] || exit "${DOCTOR_STATUS:-0}"' 'exec "$DDBLOCK" "$@"' >build/release/cli/ddblock
     chmod +x build/release/cli/ddblock
@@ -106,6 +106,15 @@ is_clean() {
     [[ $output == *'try-locks: passed'*'Suites that passed: 1'*'skipped: 2'*'no conflict arose'*'no two checks conflicted'* ]]
     [ "$(tell_front refused)" = 0 ]
     is_clean
+}
+
+@test "a large request and tags bypass the relay, and count in the verdict" {
+    run -0 scripts/test-on-aws --built --run live_requests
+    [[ $output == *'100-continue'*'Verdict: PASSED'*'above 1 MiB: passed'*'a tag: passed'*'and 0 requests'* ]]
+    is_clean
+    ln -sf /bin/false build/release/test/live_requests
+    run -1 scripts/test-on-aws --built --run live_requests
+    [[ $output == *'Verdict: FAILED'*'above 1 MiB: did not pass'* ]]
 }
 
 @test "a suite gets neither another's table nor the caller's keys" {
