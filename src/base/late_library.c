@@ -60,16 +60,31 @@ ddblock_status late_library_check_tls(ddblock_error *error)
                       "that flag, and with libddblock.a if ddblock itself should be static");
 }
 
+static void *look_up(void *preferred, void *handle, const char *name)
+{
+    void *symbol = preferred != NULL ? dlsym(preferred, name) : NULL;
+
+    return symbol != NULL ? symbol : dlsym(handle, name);
+}
+
 ddblock_status late_library_load(const struct late_library *library, ddblock_error *error)
 {
+    void *preferred = NULL;
     void *handle;
 
     if (library->symbols[library->count - 1].address != NULL) {
         return DDBLOCK_OK; /* if the last symbol is resolved, all are */
     }
     handle = dlopen(library->file, RTLD_NOW | RTLD_LOCAL); /* never closed */
+    if (handle != NULL && library->choose_scope != NULL) {
+        ddblock_status status = library->choose_scope(handle, &preferred, error);
+
+        if (status != DDBLOCK_OK) {
+            return status;
+        }
+    }
     for (size_t i = 0; i < library->count; i++) {
-        void *symbol = handle != NULL ? dlsym(handle, library->symbols[i].name) : NULL;
+        void *symbol = handle != NULL ? look_up(preferred, handle, library->symbols[i].name) : NULL;
         late_function *address = NULL;
 
         if (symbol == NULL) {

@@ -18,9 +18,14 @@ struct late_symbol {
     _Atomic(late_function *) address; /* NULL: not resolved yet */
 };
 
+/* Sets *ret_preferred to a handle in which to look for functions before the library's own handle,
+ * or leaves it NULL. Fails if the library cannot work in this program. */
+typedef ddblock_status late_scope_chooser(void *handle, void **ret_preferred, ddblock_error *error);
+
 struct late_library {
     const char *file;
-    struct late_symbol *symbols; /* every function that we call in the library */
+    late_scope_chooser *choose_scope; /* may be NULL */
+    struct late_symbol *symbols;      /* every function that we call in the library */
     size_t count;
 };
 
@@ -39,7 +44,8 @@ extern const struct late_library late_curl;   /* net/late_curl.c */
  * from a constructor that dlopen(3) runs, it holds the dynamic linker's mutex while it waits for
  * our thread.
  *
- * Returns DDBLOCK_UNAVAILABLE if the library is missing, or descriptors or memory run out. */
+ * Returns DDBLOCK_UNAVAILABLE if the library is missing, or descriptors or memory run out;
+ * DDBLOCK_INVALID if it cannot work in this program. */
 ddblock_status late_library_load(const struct late_library *library, ddblock_error *error);
 
 /* Returns DDBLOCK_INVALID, with the remedy, if TLS would crash this program. */
@@ -53,10 +59,10 @@ late_function *late_library_find(const struct late_library *library, size_t inde
  * X_VOID(name, parameters, arguments) if they return nothing, or as X_OWN(name) if their wrapper is
  * written by hand. LATE_LIBRARY defines the library and, for each function, a hidden wrapper of the
  * same name. It can be used only once in a source file. */
-#define LATE_LIBRARY(library, file, FUNCTIONS)                                                     \
+#define LATE_LIBRARY(library, file, choose_scope, FUNCTIONS)                                       \
     enum { FUNCTIONS(LATE_INDEX_TYPED, LATE_INDEX_VOID, LATE_INDEX) LATE_COUNT };                  \
     static struct late_symbol symbols[] = {FUNCTIONS(LATE_NAME_TYPED, LATE_NAME_VOID, LATE_NAME)}; \
-    const struct late_library library = {file, symbols, LATE_COUNT};                               \
+    const struct late_library library = {file, choose_scope, symbols, LATE_COUNT};                 \
     static const struct late_library *const this_library = &(library);                             \
     FUNCTIONS(LATE_WRAPPER_TYPED, LATE_WRAPPER_VOID, LATE_NO_WRAPPER)
 

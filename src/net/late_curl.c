@@ -42,7 +42,7 @@
     X_OWN(curl_multi_setopt)
 /* clang-format on */
 
-LATE_LIBRARY(late_curl, CURL_FILE, FUNCTIONS)
+LATE_LIBRARY(late_curl, CURL_FILE, NULL, FUNCTIONS)
 
 /* curl_easy_setopt and curl_multi_setopt take a variadic argument, whose type follows from the
  * option's number: "#define CURLOPTTYPE_LONG 0", and so on, in curl.h. */

@@ -41,6 +41,23 @@ static bool find(void *scope, const char *name, void *ret_function)
     return symbol != NULL;
 }
 
+static bool are_in_one_file(void *scope, const char *name, const char *other_name)
+{
+    Dl_info one;
+    Dl_info other;
+
+    return dladdr(dlsym(scope, name), &one) != 0 && dladdr(dlsym(scope, other_name), &other) != 0 &&
+           one.dli_fbase == other.dli_fbase;
+}
+
+/* dlsym(3) ignores symbol versions. So if the program links OpenSSL 1.1 as well, it may find a
+ * function there, although libcurl does not. The second function of each pair is new in 3.0. */
+static bool is_one_openssl(void *scope)
+{
+    return are_in_one_file(scope, "X509_free", "OPENSSL_version_major") &&
+           are_in_one_file(scope, "SSL_CTX_new", "SSL_CTX_new_ex");
+}
+
 /* Looks for OpenSSL in the same order as the dynamic linker did for libcurl: first among the global
  * symbols, then in libcurl's dependencies (dlopen(3)). All functions come from the same place. */
 bool openssl_find(struct openssl *ret_openssl)
@@ -54,6 +71,7 @@ bool openssl_find(struct openssl *ret_openssl)
     found = scope != NULL;
 #define FIND(name) found = found && find(scope, #name, (void *)&ret_openssl->name);
     OPENSSL_FUNCTIONS(FIND)
+    found = found && is_one_openssl(scope);
     (void)dlerror(); /* clear the error, so that the program does not see it */
     return found && is_that_of_libcurl(ret_openssl);
 }

@@ -1,8 +1,8 @@
 /* openssl.h - finds the functions of the OpenSSL that libcurl uses for TLS, if it uses OpenSSL.
  *
- * This OpenSSL need not be the libcrypto of base/late_crypto.c: Node.js, for example, exports its
- * own OpenSSL, and the dynamic linker binds libcurl to it. Objects that libcurl gives us must go
- * back to the library that made them. */
+ * This OpenSSL need not be the libcrypto of base/late_crypto.c. If a program exports its own, as
+ * Node.js does, the dynamic linker binds libcurl to it, but not a libcrypto that is linked with
+ * -Bsymbolic. Objects that libcurl gives us must go back to the library that made them. */
 #ifndef NET_OPENSSL_H
 #define NET_OPENSSL_H
 
@@ -32,7 +32,7 @@ struct openssl {
 
 /* Finds the functions. Call it after curl_global_init(), on the program's thread
  * (base/late_library.h says why). False if libcurl uses another TLS library, or an OpenSSL of
- * another major version than our headers. */
+ * another major version than our headers, or if an older OpenSSL hides it. */
 bool openssl_find(struct openssl *ret_openssl);
 
 #endif
