@@ -170,6 +170,7 @@ TEST(no_usable_answer)
     }
 }
 
+/* exchange/readers_test.c has all such errors, for one kind of request. */
 TEST(errors_that_do_not_say_whether_a_write_was_applied)
 {
     static const struct {
@@ -178,19 +179,7 @@ TEST(errors_that_do_not_say_whether_a_write_was_applied)
         ddblock_status status;
     } errors[] = {
         {"RequestTimeoutException", 408, DDBLOCK_UNAVAILABLE},
-        {"RequestTimeoutException", 400, DDBLOCK_UNAVAILABLE},
-        {"RequestTimeout", 400, DDBLOCK_UNAVAILABLE},
-        {"RequestAbortedException", 400, DDBLOCK_UNAVAILABLE},
-        {"ErrorOfAProxy", 408, DDBLOCK_UNAVAILABLE},
         {"ErrorOfAProxy", 429, DDBLOCK_THROTTLED},
-        {"PriorRequestNotComplete", 400, DDBLOCK_THROTTLED},
-        {"ThrottledException", 400, DDBLOCK_THROTTLED},
-        {"RequestThrottled", 400, DDBLOCK_THROTTLED},
-        {"RequestThrottledException", 400, DDBLOCK_THROTTLED},
-        {"TooManyRequestsException", 400, DDBLOCK_THROTTLED},
-        {"BandwidthLimitExceeded", 400, DDBLOCK_THROTTLED},
-        {"SlowDown", 400, DDBLOCK_THROTTLED},
-        {"EC2ThrottledException", 400, DDBLOCK_THROTTLED},
     };
     char body[128];
 
