@@ -112,6 +112,7 @@ missing_optional_for_tests() {
 # … and those that only the long tests need.
 missing_for_long_tests() {
     has_command zsh || echo zsh
+    has_command jq || echo jq
     has_command meson || echo meson
     has_command spin || echo spin
     has_command sudo || echo sudo # these two change a system too much for one quick test each

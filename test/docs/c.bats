@@ -1,14 +1,10 @@
 #!/usr/bin/env bats
-# c.bats - follows docs/c.md, the C of docs/fencing.md, and examples/README.md with an installed library.
+# c.bats - follows docs/c.md, docs/cpp.md and examples/README.md with an installed library.
 
 load helpers
 
-# Installs the library, with the build that exists. Naming the component keeps CMake from replacing the user's install_manifest.txt.
 setup_file() {
-    [ -e "$DDBLOCK_RELEASE" ] || return 0
-    export HOME=$BATS_FILE_TMPDIR
-    cd "$ROOT"
-    eval "$(block docs/install.md 'export PKG_CONFIG_PATH' | sed 's/^\$ //; s/--prefix/--component Unspecified &/')" >/dev/null
+    install_library
 }
 
 setup() {
@@ -83,15 +79,13 @@ write_slow() {
 }
 
 @test "the first program names a missing table, missing credentials and a missing emulator" {
-    start_emulator
+    use_own_account
     compile first_lock
     run -1 ./first_lock
     [[ $output == 'acquire: '*'no table'*'ddblock table create'* ]]
     run -1 env -u AWS_ACCESS_KEY_ID -u AWS_SECRET_ACCESS_KEY ./first_lock
     [[ $output == 'acquire: '*credentials* ]]
-    kill "${pids[0]}"
-    wait "${pids[0]}" || true
-    run -1 timeout 45 ./first_lock
+    AWS_ENDPOINT_URL_DYNAMODB=http://127.0.0.1:$(free_port) run -1 timeout 45 ./first_lock
     [[ $output == 'acquire: '*'cannot reach'*'Connection refused'* ]]
 }
 
@@ -241,24 +235,15 @@ C
     for row in "${pids[@]}"; do wait "$row"; done
 }
 
-# Starts the README's emulator on a free port. docs.bats checks the README's command for that.
-start_emulator() {
-    NODE_PATH=$ROOT/test/npm/node_modules node -e 'require("dynalite")()
-        .listen(0, "127.0.0.1", function () { console.log(String(this.address().port)); })' >port 3>&- &
-    pids+=($!)
-    wait_until test -s port
-    eval "$(block README.md 'export AWS' | sed -n "s/8000/$(<port)/; s/^..export/export/p")"
-}
-
 @test "step 5: the service leads, and ends on SIGTERM" {
-    start_emulator
+    use_own_account
     ddblock table create locks
     cp "$ROOT/examples/leader.c" .
     block docs/c.md 'cc leader.c' | does_what_it_shows
 }
 
 @test "step 6: a table with a sort key" {
-    start_emulator
+    use_own_account
     sed -i "/ddblock_id id/a $(grep -o 'id.sort = .*;' "$ROOT/docs/c.md")
             /table.partition_key/a table.sort_key = \"site\";" table.c
     block docs/c.md 'cc table.c' | sed 's/--partition-key/--sort-key site:S &/' | does_what_it_shows
@@ -266,7 +251,7 @@ start_emulator() {
 
 @test "step 6: a table, and the libraries that only a table loads" {
     local library
-    start_emulator
+    use_own_account
     sed -i 's/open_dynamodb/open_file/' first_lock.c
     compile first_lock
     compile table
@@ -283,7 +268,7 @@ start_emulator() {
 }
 
 @test "step 7: a fail-closed lock needs a new name, and has no token" {
-    start_emulator
+    use_own_account
     ddblock table create locks
     ddblock run --table locks backup -- true
     block docs/c.md open_fail_closed c >closed.h
@@ -303,50 +288,13 @@ start_emulator() {
     wait_until grep -q 'leading with token 0' leader.log
 }
 
-@test "fencing.md: its C is that of the examples" {
-    local item transaction
-    item=$(block docs/fencing.md UpdateItem c | grep . | sed 's/^/    /')
-    transaction=$(block docs/fencing.md TransactItems c | grep . | sed 's/^/    /')
-    [[ -n $item && $(grep . "$ROOT/examples/late_write.c") == *"$item"* ]]
-    [[ -n $transaction && $(grep . "$ROOT/examples/late_commit.c") == *"$transaction"* ]]
-}
-
-@test "fencing.md: on the README's emulator, an item refuses a late write, and the service hands over" {
-    start_emulator
-    ddblock table create locks
-    cp "$ROOT"/examples/{late_write,fenced_service}.c .
-    block docs/fencing.md 'cc late_write.c' | does_what_it_shows
-
-    block docs/fencing.md 'cc fenced_service.c' >shown
-    head -n 1 shown | does_what_it_shows
-    start fenced_service
-    wait_until grep -q 'step 2' fenced_service.log
-    diff <(tail -n +3 shown) <(grep -v '^ddblock:' fenced_service.log | head -n 3)
-    cp fenced_service standby
-    start standby
-    kill -INT "${pids[1]}"
-    wait "${pids[1]}"
-    wait_until grep -q 'wrote step 1' standby.log
-}
-
-@test "fencing.md: a transaction on the emulator of the tests" {
-    use_own_account
-    unset AWS_ENDPOINT_URL_DYNAMODB
-    ln -s "$ROOT/examples" .
-    mkdir build
-    block docs/fencing.md 'cc examples' >shown
-    eval "$(grep -o 'export .*' shown)"
-    [ "$AWS_ENDPOINT_URL_DYNAMODB" = "$DDBLOCK_TEST_DYNAMODB_ENDPOINT" ]
-    does_what_it_shows <shown
-}
-
 @test "examples/README.md: its lines compile every example" {
     local file
     pkg-config --exists libuv libevent glib-2.0 libsystemd || skip 'the library of an event loop is missing'
     cp -r "$ROOT/examples" .
     cd examples
     sessions examples/README.md | tee lines | does_what_it_shows
-    for file in {,demo/,loops/}*.{c,cpp}; do
+    for file in {,loops/}*.{c,cpp} demo/*.c; do
         grep -F " $file " lines
     done
 }

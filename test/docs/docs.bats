@@ -89,26 +89,6 @@ setup() {
     [[ $output == "open: no region: "* ]]
 }
 
-@test "README: the C program runs on dynalite as shown, in the version that the tests use" {
-    local version
-    version=$(grep -oP '"dynalite": "\K[^"]+' "$ROOT/test/npm/package.json")
-    block README.md dynalite sh | grep " dynalite@$version$"
-    # The emulator takes a free port here, and ends as soon as it listens.
-    block README.md dynalite sh |
-        sed '1d; s/8000\(.*)\)/0\1.on("listening", function () { console.log(this.address().address); this.close(); })/' >start
-    [ "$(NODE_PATH=$ROOT/test/npm/node_modules sh start)" = $'ready\n127.0.0.1' ]
-    [ -e "$ROOT/build/release/src/libddblock.a" ] ||
-        skip 'there is no release build: cmake --preset release'
-    [ -n "${DDBLOCK_TEST_DYNALITE_ENDPOINT:-}" ] || skip 'there is no dynalite'
-    unset AWS_REGION AWS_DEFAULT_REGION
-    # All tests share dynalite's tables. install.bats compiles the program with the installed ddblock.pc.
-    block README.md ddblock_acquire c | sed "s/\"locks\"/\"readme-$$\"/" >program.c
-    block README.md 'table create' | sed "s#http://127.0.0.1:8000#$DDBLOCK_TEST_DYNALITE_ENDPOINT#; s/ locks/ readme-$$/
-        s#\$(pkg-config.*)#-Iinclude $ROOT/build/release/src/libddblock.a -lsqlite3 -pthread#" >shown
-    eval "$(grep -o 'export .*' shown)"
-    does_what_it_shows <shown
-}
-
 @test "ddblock acquire --help: the example works" {
     use_own_account
     ddblock table create locks

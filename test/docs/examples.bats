@@ -30,8 +30,8 @@ first, token 1: fenced off
 # shellcheck disable=SC2086 # into words
 @test "a missing table of locks, and a store that does not open, are reported" {
     local command
-    for command in first_lock late_write fenced_service 'read_and_commit title' 'late_commit locks data' holder \
-        'leader locks here' table 'shards locks 8 2000'; do
+    for command in first_lock late_write 'payment_service /dev/null' 'read_and_commit title' \
+        'late_commit locks data' holder 'leader locks here' table 'shards locks 8 2000'; do
         run -1 example_$command
         [[ $output == *'there is no table'* ]]
         AWS_ENDPOINT_URL_DYNAMODB=ftp://127.0.0.1 run -1 example_$command
@@ -42,7 +42,8 @@ first, token 1: fenced off
 # shellcheck disable=SC2086 # into words
 @test "wrong arguments are reported" {
     local command
-    for command in read_and_commit $'read_and_commit \xff' late_commit 'late_commit locks' leader 'table 10s' 'table 1 2'; do
+    for command in read_and_commit $'read_and_commit \xff' late_commit 'late_commit locks' payment_service \
+        leader 'table 10s' 'table 1 2'; do
         run -64 example_$command
         [[ $output == usage:* ]]
     done

@@ -1,5 +1,5 @@
-/* fenced_examples_test.js - examples/fenced_service.c on the README's emulator, and examples/read_and_commit.c on the main
- * one: with roles and the manual's permissions, and through late writes, lost replies and outages. */
+/* fenced_examples_test.js - examples/payment_service.c and examples/read_and_commit.c on the main emulator: with roles
+ * and the manual's permissions, and through freezes, kills, lost replies and outages. */
 "use strict";
 
 const assert = require("assert");
@@ -7,6 +7,7 @@ const crypto = require("crypto");
 const { once } = require("events");
 const fs = require("fs");
 const http = require("http");
+const os = require("os");
 const path = require("path");
 const { describe, it } = require("node:test");
 const { setTimeout: sleep } = require("timers/promises");
@@ -14,8 +15,8 @@ const { setTimeout: sleep } = require("timers/promises");
 const { BUILD, ROOT, start } = require("../support/tool");
 const { errorReply, tap } = require("../support/wiretap");
 
-const DYNALITE = process.env.DDBLOCK_TEST_DYNALITE_ENDPOINT;
 const MAIN = process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT;
+const TABLES_KEY = "AKIDEXAMPLE"; /* The emulator keeps tables by access key, and signature-front.js forwards with this one. */
 const KEYS = { AccessKeyId: "ASIAEXAMPLE", SecretAccessKey: "made-up", Token: "session" };
 const ROLES = {
     EC2: url => ({ AWS_EC2_METADATA_SERVICE_ENDPOINT: url, AWS_EC2_METADATA_DISABLED: "false" }),
@@ -25,19 +26,27 @@ const ROLES = {
 const read = file => fs.readFileSync(path.join(ROOT, file), "utf8");
 const passOn = (operation, parameters, send) => send();
 
-/* Gives a case its own tables "locks" and "reports". The case may replace "handle", whose send() takes no arguments. */
-async function newAccount(t, endpoint)
+/* Gives a case its own tables for locks and data. The case may replace "handle", whose send() takes no arguments. */
+async function newAccount(t, dataTable)
 {
     const prefix = `fenced-${crypto.randomUUID()}-`;
     const renamed = parameters => JSON.parse(JSON.stringify(parameters, (key, value) => (key === "TableName" ? prefix + value : value)));
     const account = { handle: passOn };
-    const proxy = await tap(t, endpoint, (operation, parameters, send) =>
+    const proxy = await tap(t, MAIN, (operation, parameters, send) =>
         account.handle(operation, parameters, () => send(renamed(parameters))));
 
-    account.env = proxy.env;
+    account.env = { ...proxy.env, AWS_ACCESS_KEY_ID: TABLES_KEY };
+    account.scan = async () =>
+    {
+        const { output } = await start("curl", ["-sS", "--noproxy", "*", "--aws-sigv4", "aws:amz:us-east-1:dynamodb",
+            "-u", `${TABLES_KEY}:test`, "-H", "X-Amz-Target: DynamoDB_20120810.Scan", "-H", "Content-Type: application/x-amz-json-1.0",
+            "-d", JSON.stringify({ TableName: prefix + dataTable }), `${MAIN}/`]).ended;
+
+        return JSON.parse(output).Items;
+    };
     account.ddblock = async line =>
     {
-        const { status, output } = await proxy.ddblock(line).ended;
+        const { status, output } = await proxy.ddblock(line, { env: account.env }).ended;
 
         assert.equal(status, 0, output);
     };
@@ -50,7 +59,7 @@ async function newAccount(t, endpoint)
         t.after(() => child.kill("SIGKILL"));
         return child;
     };
-    await Promise.all(["locks", "reports"].map(table => account.ddblock(`table create ${table}`)));
+    await Promise.all(["locks", dataTable].map(table => account.ddblock(`table create ${table}`)));
     return account;
 }
 
@@ -78,31 +87,33 @@ async function useRole(t, account, role)
     };
 }
 
-/* No emulator has IAM, so the proxy denies all but these statements for the locks, and these actions for the data. */
+/* The proxy fakes IAM. It denies all but these statements for the locks, and these actions for the data. */
 function allowOnly(account, statements, dataActions)
 {
-    const allowed = { locks: statements.flatMap(statement => statement.Action), reports: dataActions.map(name => `dynamodb:${name}`) };
+    const allowed = table =>
+        (table === "locks" ? statements.flatMap(statement => statement.Action) : dataActions.map(name => `dynamodb:${name}`));
 
     account.handle = (operation, parameters, send) =>
     {
         const parts = parameters.TransactItems?.flatMap(Object.entries).map(([kind, part]) => [`${kind}Item`, part]) ??
             [[operation, parameters]];
 
-        return parts.every(([action, part]) => allowed[part.TableName].includes(`dynamodb:${action}`))
+        return parts.every(([action, part]) => allowed(part.TableName).includes(`dynamodb:${action}`))
             ? send() : errorReply("AccessDeniedException");
     };
 }
 
 const LOCK_POLICY = JSON.parse(read("templates/iam-fail-open.json")).Statement;
+const COMMIT_POLICY = [...LOCK_POLICY, JSON.parse(/^\{"Effect".*/m.exec(read("docs/fencing.md"))[0])];
 
-/* Holds back the next write to the data. Resolves to its send(), and a function that gives the example its reply. */
-function catchWrite(account)
+/* Holds back the next commit. Resolves to its send(), and a function that gives the example its reply. */
+function catchCommit(account)
 {
     return new Promise(caught =>
     {
         account.handle = (operation, parameters, send) =>
         {
-            if (operation !== "TransactWriteItems" && parameters.TableName !== "reports")
+            if (operation !== "TransactWriteItems")
             {
                 return send();
             }
@@ -137,88 +148,154 @@ async function stop(service)
     await expectEnd(service, 0, /^leading/m);
 }
 
-describe("fenced_service", { skip: !DYNALITE }, () =>
+/* An account with a file of orders, of which the first gives Alice 500 cents. */
+async function newBank(t)
+{
+    const bank = await newAccount(t, "ledger");
+    const file = path.join(os.tmpdir(), `orders-${crypto.randomUUID()}`);
+
+    bank.append = text => fs.appendFileSync(file, text);
+    bank.order = (id, from, to, cents) => bank.append(`${JSON.stringify({ id, from, to, cents })}\n`);
+    bank.serve = () => bank.start("payment_service", file);
+    bank.expectBalances = async expected =>
+    {
+        const accounts = (await bank.scan()).filter(item => item.balance);
+
+        assert.deepEqual(Object.fromEntries(accounts.map(item => [item.id.S.replace("account#", ""), Number(item.balance.N)])), expected);
+    };
+    bank.order("1", "bank", "alice", 500);
+    t.after(() => fs.rmSync(file));
+    return bank;
+}
+
+describe("payment_service", { skip: !MAIN, concurrency: 4 }, () =>
 {
     for (const role of Object.keys(ROLES))
     {
-        it(`writes with a role on ${role}`, async t =>
+        it(`pays with a role on ${role}`, async t =>
         {
-            const account = await newAccount(t, DYNALITE);
+            const bank = await newBank(t);
 
-            await useRole(t, account, role);
-            allowOnly(account, LOCK_POLICY, ["UpdateItem"]);
-            const service = account.start("fenced_service");
+            await useRole(t, bank, role);
+            allowOnly(bank, COMMIT_POLICY, ["PutItem", "UpdateItem"]);
+            const service = bank.serve();
 
-            await untilLogged(service, /wrote step 1/);
+            await untilLogged(service, /order 1: (already )?paid/);
             await stop(service);
         });
     }
 
-    it("fails if it may not write", async t =>
+    it("has the late commit of a frozen leader refused, which stands by and leads again", async t =>
     {
-        const account = await newAccount(t, DYNALITE);
+        const bank = await newBank(t);
+        const first = bank.serve();
+        const late = await catchCommit(bank);
 
-        allowOnly(account, LOCK_POLICY, []);
-        await expectEnd(account.start("fenced_service"), 1, /^write: .*AccessDenied/m);
-    });
-
-    it("has its late write refused, stands by, and leads again", async t =>
-    {
-        const account = await newAccount(t, DYNALITE);
-        const first = account.start("fenced_service");
-        const late = await catchWrite(account);
-
-        await account.ddblock("break --yes --table locks status");
         first.kill("SIGSTOP");
-        const second = account.start("fenced_service");
+        const second = bank.serve();
+        const timely = await catchCommit(bank);
+        const reply = await late.send(); /* There is no receipt yet, so only the fence can stop it. */
 
-        await untilLogged(second, /wrote step 1/);
-        const reply = await late.send();
-
+        await bank.expectBalances({});
         late.answer(reply);
-        assert.match(String(reply.body), /ConditionalCheckFailed/);
+        timely.answer(await timely.send());
         first.kill("SIGCONT");
+        await untilLogged(first, /^release: /m);
         await stop(second);
-        await untilLogged(first, /leading with token [3-9].*wrote step 1/s);
+        await untilLogged(first, /leading with token [3-9].*order 1: already paid/s);
         await stop(first);
+        await bank.expectBalances({ bank: -500, alice: 500 });
     });
 
-    it("repeats a write that is in doubt, which cannot undo a later step", async t =>
+    it("does not pay again after a leader is killed before its reply", async t =>
     {
-        const account = await newAccount(t, DYNALITE);
-        const service = account.start("fenced_service");
-        const write = await catchWrite(account);
+        const bank = await newBank(t);
+        const first = bank.serve();
+        const commit = await catchCommit(bank);
+        const second = bank.serve();
 
-        assert.equal((await write.send()).status, 200);
-        write.answer(null);
-        await untilLogged(service, /write: .*wrote step 1.*wrote step 2/s);
-        assert.match(String((await write.send()).body), /ConditionalCheckFailed/);
-        await stop(service);
+        assert.equal((await commit.send()).status, 200);
+        first.kill("SIGKILL");
+        commit.answer(null);
+        bank.order("2", "alice", "bob", 500);
+        await untilLogged(second, /order 1: already paid.*order 2: (already )?paid/s);
+        await stop(second);
+        await bank.expectBalances({ bank: -500, alice: 0, bob: 500 });
     });
 
-    it("fails if the item has a higher token than the lock", async t =>
+    for (const applied of [true, false])
     {
-        const account = await newAccount(t, DYNALITE);
-
-        account.handle = (operation, parameters, send) =>
+        it(`repeats a commit in doubt that was ${applied ? "applied" : "not applied"}`, async t =>
         {
-            if (parameters.TableName === "reports")
+            const bank = await newBank(t);
+            const service = bank.serve();
+
+            bank.handle = async (operation, parameters, send) =>
             {
-                parameters.ExpressionAttributeValues[":token"].N = "7";
-                account.handle = passOn;
-            }
-            return send();
-        };
-        await expectEnd(account.start("fenced_service"), 1, /write refused.*the lock was not lost/s);
+                const lost = operation === "TransactWriteItems" && !service.log.includes("may have been applied");
+                const reply = lost && !applied ? null : await send();
+
+                return lost ? null : reply;
+            };
+            await untilLogged(service, applied ? /order 1: already paid/ : /order 1: (already )?paid/);
+            await stop(service);
+            await bank.expectBalances({ bank: -500, alice: 500 });
+        });
+    }
+
+    it("never pays a declined order, and tells a paid one even without funds", async t =>
+    {
+        const bank = await newBank(t);
+        const service = bank.serve();
+
+        bank.order("2", "alice", "bob", 501);
+        bank.order("3", "bank", "alice", 100);
+        bank.order("2", "alice", "bob", 501);
+        bank.order("4", "alice", "bob", 600);
+        bank.order("4", "alice", "bob", 600);
+        bank.order("5", "nobody", "bob", 1);
+        await untilLogged(service, /2: already declined.*4: already paid.*5: (already )?declined/s);
+        await stop(service);
+        await bank.expectBalances({ bank: -600, alice: 0, bob: 600 });
+    });
+
+    it("skips invalid orders, keeps any name, and waits for the end of a line", async t =>
+    {
+        const bank = await newBank(t);
+        const name = '"}], \\ %s Grüße';
+
+        bank.order("2", "alice", "bob", -1);
+        bank.order("3", "alice", "bob", 1.5);
+        bank.order("4", "alice", "alice", 1);
+        bank.order("5".repeat(3000), "alice", "bob", 1);
+        bank.append('not JSON\n{"id": "6", "from": "alice", ');
+        const service = bank.serve();
+
+        await untilLogged(service, /not JSON/);
+        bank.append(`"to": ${JSON.stringify(name)}, "cents": 7}\n`);
+        await untilLogged(service, /order 6: (already )?paid/);
+        await stop(service);
+        assert.equal(service.log.match(/^skipped/gm).length, 5);
+        await bank.expectBalances({ bank: -500, alice: 493, [name]: 7 });
+    });
+
+    it("fails if it may not write, or cannot read its orders", async t =>
+    {
+        const bank = await newBank(t);
+
+        allowOnly(bank, COMMIT_POLICY, []);
+        await expectEnd(bank.serve(), 1, /^order 1: .*AccessDenied/m);
+        await expectEnd(bank.start("payment_service", "/nonexistent"), 1, /No such file/);
+        await expectEnd(bank.start("payment_service", ROOT), 1, /cannot read the orders/);
     });
 
     it("ends on SIGTERM while DynamoDB is silent", async t =>
     {
-        const account = await newAccount(t, DYNALITE);
-        const service = account.start("fenced_service");
+        const bank = await newBank(t);
+        const service = bank.serve();
 
-        await catchWrite(account);
-        account.handle = () => service.ended.then(() => null);
+        await catchCommit(bank);
+        bank.handle = () => service.ended.then(() => null);
         const began = Date.now();
 
         await stop(service);
@@ -231,7 +308,7 @@ describe("read_and_commit", { skip: !MAIN }, () =>
 {
     it("keeps any text, and the titles of simultaneous runs", async t =>
     {
-        const account = await newAccount(t, MAIN);
+        const account = await newAccount(t, "reports");
         const titles = ['"}], "x": [{"', "back\\slash\t%s", "Grüße 🔒"];
 
         await Promise.all(titles.map(title => expectEnd(account.start("read_and_commit", title), 0, /^1\. /m)));
@@ -242,12 +319,11 @@ describe("read_and_commit", { skip: !MAIN }, () =>
 
     it("needs the statement of fencing.md", async t =>
     {
-        const account = await newAccount(t, MAIN);
-        const statement = JSON.parse(/^\{"Effect".*/m.exec(read("docs/fencing.md"))[0]);
+        const account = await newAccount(t, "reports");
 
         allowOnly(account, LOCK_POLICY, ["GetItem", "UpdateItem"]);
         await expectEnd(account.start("read_and_commit", "title"), 1, /^DENIED/);
-        allowOnly(account, [...LOCK_POLICY, statement], ["GetItem", "UpdateItem"]);
+        allowOnly(account, COMMIT_POLICY, ["GetItem", "UpdateItem"]);
         await expectEnd(account.start("read_and_commit", "title"), 0, /^1\. title\n$/);
     });
 
@@ -255,9 +331,9 @@ describe("read_and_commit", { skip: !MAIN }, () =>
     {
         it(`settles a doubt about a commit that was ${applied ? "applied" : "not applied"}`, async t =>
         {
-            const account = await newAccount(t, MAIN);
+            const account = await newAccount(t, "reports");
             const example = account.start("read_and_commit", "title");
-            const commit = await catchWrite(account);
+            const commit = await catchCommit(account);
 
             /* The retries are denied, which leaves the doubt, until the example reads again. */
             account.handle = (operation, parameters, send) =>

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# from_npm.bats - follows docs/migrating-from-node.md on dynalite, the README's emulator.
+# from_npm.bats - follows docs/migrating-from-node.md on the README's emulator.
 
 load helpers
 load ../bindings/node.bash
@@ -7,7 +7,6 @@ load ../bindings/node.bash
 PAGE=docs/migrating-from-node.md
 
 setup() {
-    [ -n "${DDBLOCK_TEST_DYNALITE_ENDPOINT:-}" ] || skip 'there is no dynalite'
     need_release_build
     node_setup "$RELEASE_BUILD"
     without_configuration
@@ -19,18 +18,18 @@ setup() {
     ln -s "$ROOT"/test/npm/node_modules/{aws-sdk,dynamodb-lock-client} node_modules/
 }
 
-# localised: all tests share dynalite, which is on a free port.
-localised() {
-    sed "s#http://127.0.0.1:8000#$DDBLOCK_TEST_DYNALITE_ENDPOINT#; s/my-locks/my-locks-$$/"
+teardown() {
+    stop_emulator
 }
 
 @test "the old package, the tool and the new package take one lock in turn" {
-    localised <"$ROOT/examples/npm_program.js" >npm_program.js
+    start_emulator
+    cp "$ROOT/examples/npm_program.js" .
     grep -q 'endpoint: process.env.AWS_ENDPOINT_URL_DYNAMODB' npm_program.js # or it would reach AWS
-    sessions "$PAGE" | localised >shown
+    sessions "$PAGE" | with_port >shown
     eval "$(grep -o 'export .*' shown)"
-    [ "$AWS_ENDPOINT_URL_DYNAMODB" = "$DDBLOCK_TEST_DYNALITE_ENDPOINT" ]
+    grep -qF "=$AWS_ENDPOINT_URL_DYNAMODB " emulator.log
     does_what_it_shows <shown
     run ! grep -F 'require("dynamodb-lock-client")' npm_program.js
-    sh -c "$(grep -o 'ddblock doctor [^`]*' "$ROOT/$PAGE" | localised)"
+    sh -c "$(grep -o 'ddblock doctor [^`]*' "$ROOT/$PAGE")"
 }

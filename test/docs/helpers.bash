@@ -16,6 +16,37 @@ use_own_account() {
     export AWS_ACCESS_KEY_ID="DOCS${BATS_TEST_NUMBER}X$$X$RANDOM" AWS_SECRET_ACCESS_KEY=made-up
 }
 
+free_port() {
+    node -e 'net.createServer().listen(0, "127.0.0.1", function () { console.log(String(this.address().port)); this.close(); })'
+}
+
+# Starts the manual's emulator on a free $port, with its process id in $emulator. The teardown must call stop_emulator.
+start_emulator() {
+    need_emulator # so it is installed
+    port=$(free_port)
+    env --default-signal=INT "$ROOT/scripts/emulator" "$port" >emulator.log 3>&- &
+    emulator=$!
+    wait_until grep -q '^export' emulator.log
+}
+
+stop_emulator() {
+    ! kill "${emulator-}" 2>/dev/null || wait "$emulator"
+}
+
+# Replaces the manual's port with $port.
+with_port() {
+    sed "s/\b8000\b/$port/"
+}
+
+# Installs the library for a whole suite, with the build that exists. Naming the component keeps CMake from replacing
+# the user's install_manifest.txt.
+install_library() {
+    [ -e "$DDBLOCK_RELEASE" ] || return 0
+    export HOME=$BATS_FILE_TMPDIR
+    cd "$ROOT" || exit
+    eval "$(block docs/install.md 'export PKG_CONFIG_PATH' | sed 's/^\$ //; s/--prefix/--component Unspecified &/')" >/dev/null
+}
+
 # The tool, in PATH.
 install_tool() {
     mkdir -p bin

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
-# programs.bats - the manual's examples in Go, Java, Python and JavaScript, on the main emulator. test/recipes has
-# the outages, and the leaders.
+# programs.bats - the manual's examples in Go, Java, Python, JavaScript and the shell, on the main emulator.
+# test/recipes has the outages, and the leaders.
 
 load helpers
 load ../bindings/node.bash
@@ -128,6 +128,21 @@ JS
     sed -i 's/^    const put = /    execSync("ddblock break --yes --table locks report");\n&/' write.mjs
     run -1 with_addon node write.mjs
     [[ $output == *TransactionCanceledException* ]]
+}
+
+@test "the AWS CLI: a fenced write" {
+    local title='A "quoted" \ title'
+    [ -x "$ROOT/build/venv/awscli/bin/aws" ] || skip 'the AWS CLI is not installed: scripts/test --long'
+    PATH=$ROOT/build/venv/awscli/bin:$PATH
+    ddblock table create --region eu-west-1 reports
+    block docs/fencing.md update-item sh >publish.sh
+    sh -c "$(grep -o 'ddblock run .* publish.sh[^`]*' "$ROOT/docs/fencing.md")"
+    ddblock run --table locks publisher -- sh publish.sh "$title"
+    DDBLOCK_FENCING_TOKEN=1 run ! sh publish.sh late
+    [[ $output == *ConditionalCheckFailedException* ]]
+    run ! sh publish.sh 'without a lock'
+    [[ $output == *DDBLOCK_FENCING_TOKEN* ]]
+    [ "$(aws dynamodb scan --region eu-west-1 --table-name reports | jq -r '.Items[].title.S')" = "$title" ]
 }
 
 @test "table.md: CDK makes the table and the policy of the tool's templates" {

@@ -1,6 +1,6 @@
 /* troubleshooting_test.js - causes each trouble of docs/troubleshooting.md on the main emulator, and checks that the tool
- * or a C program prints the message that the page has as its heading, and that the page's remedy works. No emulator has
- * IAM, so a proxy stands in for its denials. */
+ * or a C program prints the message that the page has as its heading, and that the page's remedy works. A proxy
+ * fakes IAM's denials. */
 "use strict";
 
 const assert = require("assert");
@@ -14,7 +14,7 @@ const { describe, test } = require("node:test");
 const { setTimeout } = require("timers/promises");
 
 const { Actor } = require("../languages/actor");
-const { DDBLOCK, ROOT, start, wallClockAhead } = require("../support/tool");
+const { BUILD, DDBLOCK, ROOT, start, wallClockAhead } = require("../support/tool");
 const { errorReply, tap } = require("../support/wiretap");
 
 const ENDPOINT = process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT;
@@ -26,6 +26,8 @@ const dueHoursAgo = hours => `--schedule 'CRON_TZ=UTC 0 ${new Date(Date.now() - 
 const DAILY = dueHoursAgo(12);
 const wordsOf = line => line.match(/'.*?'|\S+/g).map(word => word.replaceAll("'", ""));
 
+const commitSays = async (words, env) => (await start(path.join(BUILD, "examples/docs_commit"), words, { env }).ended).output;
+
 /* The variables that set the tool's wall clock to this time. */
 function clockAt(time)
 {
@@ -33,11 +35,11 @@ function clockAt(time)
 }
 
 /* A new table behind a proxy. While "refusal" is set, the proxy answers with what that function returns, if anything. */
-async function newTable(t)
+async function newTable(t, endpoint = ENDPOINT)
 {
     const name = `trouble-${crypto.randomUUID()}`;
     const table = { name };
-    const { env } = await tap(t, ENDPOINT, (_, parameters, send) => table.refusal?.(parameters) ?? send(parameters));
+    const { env } = await tap(t, endpoint, async (_, parameters, send) => await table.refusal?.(parameters) ?? send(parameters));
 
     table.start = (line, variables) =>
         start(DDBLOCK, wordsOf(line), { env: { ...env, DDBLOCK_TABLE: name, ...variables }, stdio: "pipe" });
@@ -68,6 +70,16 @@ async function newTable(t)
         await program.held();
         table.refusal = () => ({ status: 500, body: "{}" });
         return program;
+    };
+    table.commit = json => commitSays([name, json], env);
+    /* Commits a valid Put, but with these changes. */
+    table.put = changes =>
+        table.commit(JSON.stringify({ TransactItems: [{ Put: { TableName: name, Item: { id: { S: "data" } }, ...changes } }] }));
+    /* Commits that Put, and gives its attempts these replies. */
+    table.putWithReplies = (...replies) =>
+    {
+        table.refusal = parameters => parameters.TransactItems && replies.shift();
+        return table.put();
     };
     /* Repeats a command until its output matches. */
     table.saysSoon = async (line, pattern) =>
@@ -151,6 +163,31 @@ const TROUBLES = {
 
         return program.finish("release", "IN_DOUBT");
     },
+    async ValidationException(table)
+    {
+        assert.match(await table.put({ Item: { id: { S: "alice" }, cents: { N: "5" } } }), /^committed/);
+        assert.match(await table.put({ Item: { id: "alice" } }), /(Validation|Serialization)Exception/);
+        return table.put({ Item: { id: { S: "alice" }, address: {} } });
+    },
+    "not valid JSON": table => table.commit('{"TransactItems": [{"Pu'),
+    "multiple operations": table => table.put({ Item: { id: { S: "job" } } }),
+    "a table in the request": table => table.put({ TableName: "missing-table" }),
+    "for the item at index": table => table.put({ ConditionExpression: "attribute_exists(id)" }),
+    "broken or taken over"(table)
+    {
+        table.refusal = async parameters =>
+        {
+            if (parameters.TransactItems)
+            {
+                await table.says("break --yes job");
+            }
+        };
+        return table.put();
+    },
+    "may have been applied": table => table.putWithReplies({ status: 500, body: "{}" }, errorReply("AccessDeniedException")),
+    AccessDeniedException: table => table.putWithReplies(errorReply("AccessDeniedException")),
+    "without transactions": async (_, t) => (await newTable(t, process.env.DDBLOCK_TEST_DYNALITE_ENDPOINT)).put(),
+    "or in memory": () => commitSays(['{"TransactItems": [{}]}']),
     "no recorded runs": table => table.says("jobs job"),
     async "minutes late"(table)
     {
@@ -324,7 +361,7 @@ describe("ddblock says", { concurrency: 4, skip: !ENDPOINT && "DDBLOCK_TEST_DYNA
             const key = Object.keys(TROUBLES).find(part => message.includes(part));
 
             assert(key, "no trouble in this test causes the message");
-            assert.match(await TROUBLES[key](await newTable(t)), patternOf(message));
+            assert.match(await TROUBLES[key](await newTable(t), t), patternOf(message));
         });
     }
 });

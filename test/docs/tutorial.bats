@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# tutorial.bats - follows docs/tutorial.md in two terminals of tmux: on a lock file, and then on dynalite. The last
+# tutorial.bats - follows docs/tutorial.md in two terminals of tmux: on a lock file, and then on the emulator. The last
 # "terminal 1", "terminal 2" or "both terminals" in the text says where a block belongs.
 
 load helpers
@@ -16,6 +16,7 @@ setup() {
 }
 
 teardown() {
+    stop_emulator
     [ -S "$HOME/socket" ] || return 0
     screen 1
     screen 2
@@ -43,9 +44,7 @@ steps() {
         shown { print terminals, $0 }
         !inside && /both terminals/ { terminals = "1,2" }
         !inside && match($0, /[Tt]erminal [12]/) { terminals = substr($0, RSTART + 9, 1) }' |
-        sed "s#/tmp/tutorial#$HOME/tutorial#g; s#http://127.0.0.1:8000#${DDBLOCK_TEST_DYNALITE_ENDPOINT:-}#
-             s#\(TABLE=\|table create \|table \)locks#\1tutorial-$$#
-             s#the command is killed, .*#${fate:-&}#"
+        sed "s#/tmp/tutorial#$HOME/tutorial#g; s#the command is killed, .*#${fate:-&}#" | with_port
 }
 
 # follow FIRST NEXT: types each command, and waits for each line of output.
@@ -68,7 +67,7 @@ follow() {
     mkdir tutorial
     block docs/tutorial.md highest sh >tutorial/save
     follow '# Tutorial' '## 5'
-    [ -n "${DDBLOCK_TEST_DYNALITE_ENDPOINT:-}" ] || skip 'there is no emulator for step 5'
+    start_emulator
     follow '## 5' '## Next'
     # With a table, the message of step 3 ends as step 5 says.
     fate=$(grep -o 'the job gets SIGTERM[^`]*' "$ROOT/docs/tutorial.md")

@@ -101,7 +101,7 @@ documented() {
 @test "the README's program, by the command of install.md" {
     local command
     command=$(sed -n 's/^\$ \(cc .*pkg-config.*\)/\1/p' "$ROOT/docs/install.md")
-    sed -n '/^```c$/,/^```$/{/^```/d;p}' "$ROOT/README.md" >program.c
+    sed -n '/^```c$/,/^```$/{/^```$/q;/^```/d;p}' "$ROOT/README.md" >program.c
     bash -c "$command"
     ldd ./program | grep -q libddblock.so.0
 }
@@ -135,7 +135,7 @@ both_ways() {
 
 @test "every example is built against what is installed" {
     local package source
-    both_ways fenced_service gcc -std=gnu17 -Wall -Wextra -Werror "$ROOT/examples/fenced_service.c"
+    both_ways late_commit gcc -std=gnu17 -Wall -Wextra -Werror "$ROOT/examples/late_commit.c"
     both_ways first_lock_cpp g++ -std=c++17 -Wall -Wextra -Wpedantic -Werror \
         "$ROOT/examples/first_lock.cpp"
     for package in poll: uv:libuv libevent:libevent glib:glib-2.0 sd_event:libsystemd; do

@@ -1,0 +1,141 @@
+#!/usr/bin/env bats
+# commits.bats - follows the manual from scripts/emulator to a service that commits, and to its tests: the README, the C
+# of docs/fencing.md, and "Commits" in docs/testing.md.
+
+load helpers
+
+setup_file() {
+    install_library
+}
+
+setup() {
+    need_release_build
+    without_configuration
+    unset "${!AWS_ENDPOINT@}" AWS_REGION AWS_DEFAULT_REGION
+    cp "$ROOT/examples/payment_service.c" .
+    port='' emulator='' service=''
+}
+
+teardown() {
+    ! kill "$service" 2>/dev/null || wait "$service"
+    stop_emulator
+}
+
+# serves_as_shown FILE PATTERN: types that session, whose last command starts a service, and ends the service with ^C.
+serves_as_shown() {
+    block "$@" >shown
+    sed '/^\$ \.\//,$d' shown | does_what_it_shows
+    bash -c "exec $(grep -oP '^\$ \K\./.*' shown)" 2>service.log 3>&- &
+    service=$!
+    wait_until grep -qxF "$(tail -n 1 shown)" service.log
+    kill -INT "$service"
+    wait "$service"
+    diff <(sed '1,/^\$ \.\//d' shown) <(grep -v '^ddblock:' service.log)
+}
+
+compile_program() {
+    bash -c "$(block README.md 'cc program.c' | grep -o 'cc .*') -Wall -Wextra -Wpedantic -Werror"
+}
+
+@test "the path from the README to a service works on scripts/emulator" {
+    start_emulator
+    block README.md 'int main' c >program.c
+    block README.md 'table create' | with_port >shown
+    [ "$(head -n 1 shown)" = "\$ $(tail -n 1 emulator.log)" ]
+    eval "$(tail -n 1 emulator.log)"
+    does_what_it_shows <shown
+    ddblock run --region eu-west-1 --table locks trial -- true # as in the crontabs
+
+    block README.md ddblock_lock_commit c >commit.h
+    sed -i '/^static int back_up/,/^}/c #include "commit.h"' program.c
+    compile_program
+    [ "$(./program)" = committed ]
+    sed -i '1i #include <stdlib.h>
+            /ddblock_error error/a if (system("ddblock break --yes --table locks backup")) return 2;' commit.h
+    compile_program
+    run -1 ./program
+    [[ $output == *'commit: '*'the lock was released'* ]]
+
+    ln -s "$ROOT/examples" .
+    mkdir build
+    block docs/fencing.md late_commit.c | does_what_it_shows
+    serves_as_shown docs/fencing.md payment_service.c
+    block docs/fencing.md late_write.c | does_what_it_shows
+}
+
+@test "scripts/emulator listens only on 127.0.0.1, reports a port in use, and leaves nothing after ^C" {
+    mkdir tmp
+    BIND_HOST=0.0.0.0 TMPDIR=$PWD/tmp start_emulator
+    grep "0100007F:$(printf %04X "$port") 00000000:0000 0A" /proc/net/tcp
+    run -1 "$ROOT/scripts/emulator" "$port"
+    [[ $output == *"port $port is already in use"* ]]
+    run -1 "$ROOT/scripts/emulator" 65536
+    [[ $output == *usage:* ]]
+    run -0 pgrep -P "$emulator"
+    kill -INT "$emulator"
+    wait "$emulator"
+    run ! kill -0 "$output"
+    rmdir tmp
+}
+
+@test "fencing.md: its C is that of the example" {
+    local shown
+    shown=$(block docs/fencing.md UpdateItem c | grep . | sed 's/^/    /')
+    [[ -n $shown && $(grep . "$ROOT/examples/late_write.c") == *"$shown"* ]]
+}
+
+@test "fencing.md: a commit checks a second lock only if its fence is added" {
+    use_own_account
+    ddblock table create locks
+    cat >program.c <<'C'
+#include <assert.h>
+#include <ddblock/ddblock.h>
+#include <stdio.h>
+#include <stdlib.h>
+#define PUT "{\"Put\": {\"TableName\": \"locks\", \"Item\": {\"id\": {\"S\": \"alice\"}}}}"
+int main(void)
+{
+    ddblock_id ids[] = {ddblock_id_string("lock#alice"), ddblock_id_string("lock#bob")};
+    ddblock_client *client;
+    ddblock_lock *locks[2];
+    ddblock_fence *fence;
+    char both[1024];
+
+    assert(ddblock_client_open_dynamodb("locks", 60000, &client, NULL) == DDBLOCK_OK);
+    assert(ddblock_acquire_all(client, ids, 2, NULL, locks, NULL) == DDBLOCK_OK);
+    assert(ddblock_lock_fence(locks[1], &fence, NULL) == DDBLOCK_OK);
+    snprintf(both, sizeof(both), "{\"TransactItems\": [" PUT ", %s]}", fence->element);
+    assert(ddblock_lock_commit(locks[0], both, DDBLOCK_AUTO, NULL, NULL) == DDBLOCK_OK);
+    assert(system("ddblock break --yes --table locks lock#bob") == 0);
+    assert(ddblock_lock_commit(locks[0], "{\"TransactItems\": [" PUT "]}", DDBLOCK_AUTO, NULL, NULL) == DDBLOCK_OK);
+    assert(ddblock_lock_commit(locks[0], both, DDBLOCK_AUTO, NULL, NULL) == DDBLOCK_CANCELLED);
+}
+C
+    compile_program
+    ./program
+}
+
+# settings FILE: the variables with which it starts ministack, except those that differ between runs.
+settings() {
+    grep -A 1 'env -i' "$1" | grep -oE '[A-Z_]+=\S+' | grep -vE '^(GATEWAY_PORT|TMPDIR)='
+}
+
+@test "testing.md: the lines for CI start our version of ministack, with our settings" {
+    need_emulator
+    port=$(free_port)
+    block docs/testing.md ministack sh | with_port >ci.sh
+    grep -qxF "$(grep -o 'ministack==.*' ci.sh)" "$ROOT/scripts/requirements/ministack.txt"
+    diff <(settings ci.sh) <(settings "$ROOT/scripts/ministack.sh")
+    "$ROOT/scripts/ministack.sh" "$port" . true # It fails where ministack would run scripts.
+    ln -s "$ROOT/build/venv/ministack" emulator # in place of the download
+    run -0 sh -e <(sed '/pip install/d' ci.sh)
+    [ "$output" = 'table locks is active' ]
+}
+
+@test "testing.md: a commit in doubt" {
+    use_own_account
+    ddblock table create locks
+    ddblock table create ledger
+    block docs/testing.md __wrap c >doubt.c
+    serves_as_shown docs/testing.md doubt.c
+}
