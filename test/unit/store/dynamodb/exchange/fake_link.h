@@ -24,8 +24,7 @@ extern const struct answer SUCCESS;
 extern const struct answer LOST_REPLY;
 extern const struct answer THROTTLING;
 
-/* The next attempts on any link get these answers, which end with NULL. The last one is repeated.
- */
+/* The next attempts on any link get these answers, up to a NULL. The last one is repeated. */
 #define ANSWER_WITH(...) fake_link_script((const struct answer *[]){__VA_ARGS__, NULL})
 void fake_link_script(const struct answer *const *answers);
 
