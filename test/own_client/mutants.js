@@ -100,8 +100,8 @@ const MUTANTS = [
         name: "any failure counts as a refusal",
         breaks: PROMISES.busyIsTrue,
         file: "own-client/own-client.js",
-        from: "this.#letGo || !isRefused(error)",
-        to: "this.#letGo"
+        from: "if (!isRefused(error))",
+        to: "if (false)"
     },
     {
         name: "a loss that was heard is an error too",
