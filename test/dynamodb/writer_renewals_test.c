@@ -2,7 +2,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "support/dynamodb.h"
+#include "support/checked_call.h"
 
 enum { SLOTS = 4, LEASE_MS = 20000, PERIOD_MS = 1000, TIMEOUT_MS = 60000 };
 
@@ -71,21 +71,25 @@ TEST_ON_MAIN_EMULATOR(commits_do_not_renew_the_healthy_slots)
     enum { OVERDUE_MS = LEASE_MS - PERIOD_MS - LEASE_MS / 8, COMMITS = 40 };
     struct instant began = clock_now();
     char json[256];
+    struct checked_call commit = {.json = json, .timeout_ms = 50};
     int64_t periods;
 
     begin(*state);
+    commit.lock = writer;
     snprintf(
         json, sizeof(json),
         "{\"TransactItems\":[{\"Put\":{\"TableName\":\"%s\",\"Item\":{\"id\":{\"S\":\"a\"}}}}]}",
         table.name);
     await_lease_below(OVERDUE_MS);
     for (int i = 0; i < COMMITS; i++) {
-        assert_int_not_equal(ddblock_lock_commit(writer, json, 50, NULL, NULL), DDBLOCK_INVALID);
+        assert_int_not_equal(checked_call_make(&commit), DDBLOCK_INVALID);
     }
     periods = duration_to_ms(instant_until(began, clock_now())) / PERIOD_MS + 1;
     assert_in_range(healthy_heartbeats(), 1, 2 * periods * (SLOTS - 1));
 
     fault_proxy_tell(&table.proxy, "clear");
-    expect_status(ddblock_lock_commit(writer, json, TIMEOUT_MS, NULL, &error), DDBLOCK_OK, &error);
+    commit.timeout_ms = TIMEOUT_MS;
+    checked_call_expect(&commit, DDBLOCK_OK, "");
+    checked_call_finish(&commit);
     end();
 }
