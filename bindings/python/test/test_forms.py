@@ -119,14 +119,27 @@ def test_closing_the_store_during_the_work_is_a_loss(memory: Store, hold: Form) 
 
 
 @plain_and_async
-def test_after_a_release_the_end_does_nothing(memory: Store, hold: Form, suffix: str) -> None:
-    def work(held: Any) -> None:
-        finish(getattr(held, f"release{suffix}")())
-        assert not held_names(memory)
-        memory.lock("m").acquire()
+@pytest.mark.parametrize("is_lost", [False, True], ids=["held", "lost"])
+def test_after_a_release_the_end_does_nothing(
+    memory: Store, hold: Form, suffix: str, is_lost: bool
+) -> None:
+    """The work releases all that it holds, or one lock of a group, and handles any error."""
 
-    hold(memory, work)
-    assert held_names(memory) == {"m"}
+    def work(names_left: set[str], held: Any) -> str:
+        release = getattr(member(held) if names_left else held, f"release{suffix}")
+        if is_lost:
+            break_lock(memory, "m")
+        with pytest.raises(ddblock.LockLost, match="'m'") if is_lost else contextlib.nullcontext():
+            finish(release())
+        assert held_names(memory) == names_left
+        successor.enter_context(memory.lock("m").acquire())
+        finish(release())
+        return "result"
+
+    for names_left in (set(), {"a", "z"}) if hold.is_group else (set(),):
+        with contextlib.ExitStack() as successor:
+            assert hold(memory, functools.partial(work, names_left)) == "result"
+            assert held_names(memory) == {"m"}
 
 
 @pytest.mark.parametrize(
@@ -162,17 +175,6 @@ def test_a_release_marks_a_run_only_if_it_is_told_to(memory: Store, suffix: str)
     for options in ({}, {"done": False}, {"done": True}):
         finish(getattr(finish(attempt()), f"release{suffix}")(**options))
     assert finish(attempt()) is None
-
-
-@one_and_group
-@plain_and_async
-def test_a_release_raises_a_loss_once(memory: Store, is_group: bool, suffix: str) -> None:
-    release = getattr(describe(memory, "m", is_group).acquire(), f"release{suffix}")
-    break_lock(memory, "m")
-    with pytest.raises(ddblock.LockLost, match="'m'"):
-        finish(release())
-    assert not held_names(memory)
-    finish(release())
 
 
 @one_and_group

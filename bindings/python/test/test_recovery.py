@@ -6,9 +6,11 @@ import asyncio
 import os
 import time
 from concurrent.futures import ThreadPoolExecutor
-from typing import Callable
+from typing import Any, Callable
 
+import boto3
 import pytest
+from forms import Form
 from support import PATIENCE, ROOT, Program, eventually
 
 import ddblock
@@ -143,6 +145,17 @@ def test_an_explicit_release_keeps_the_class_of_its_status(table: str, proxy: Pr
         with pytest.raises(ddblock.Error) as raised:
             held.release()
     assert raised.value.retryable == (raised.value.status == "THROTTLED")
+
+
+def test_a_failed_release_that_the_work_handles_is_not_raised_again(table: str, hold: Form) -> None:
+    def work(held: Any) -> str:
+        boto3.client("dynamodb", region_name=os.environ["AWS_REGION"]).delete_table(TableName=table)
+        with pytest.raises(ddblock.Error) as raised:
+            held.release()
+        return raised.value.status
+
+    with ddblock.dynamodb(table, lease=600) as locks:
+        assert hold(locks, work) == "NO_TABLE"
 
 
 def test_a_skip_warns_whichever_slot_is_dead(table: str, caplog: pytest.LogCaptureFixture) -> None:
