@@ -37,20 +37,3 @@ make_certificate() {
         -keyout "$base.key" -out "$base.crt" 2>/dev/null
     cat "$base.crt" "$base.key" >"$base.pem"
 }
-
-# make_expired_certificate NAME: one for 127.0.0.1 that was good in 2020.
-make_expired_certificate() {
-    local base=$BATS_TEST_TMPDIR/$1
-    printf '%s\n' '[ca]' 'default_ca = own' '[own]' "database = $base.index" "serial = $base.serial" \
-        "new_certs_dir = $BATS_TEST_TMPDIR" 'policy = any' 'copy_extensions = copy' \
-        '[any]' 'commonName = supplied' >"$base.cnf"
-    : >"$base.index"
-    echo 01 >"$base.serial"
-    openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -sha256 \
-        -subj "/CN=ddblock test" -addext "subjectAltName=IP:127.0.0.1" \
-        -keyout "$base.key" -out "$base.csr" 2>/dev/null
-    openssl ca -batch -selfsign -notext -md sha256 -config "$base.cnf" -keyfile "$base.key" \
-        -startdate 20200101000000Z -enddate 20210101000000Z -in "$base.csr" -out "$base.crt" \
-        2>/dev/null
-    cat "$base.crt" "$base.key" >"$base.pem"
-}

@@ -30,14 +30,6 @@ use_certificate() {
     [[ $output == *"trusted are the certificates in $BATS_TEST_TMPDIR/good.crt"* ]]
 }
 
-@test "the CA file of the profile" {
-    make_certificate good IP:127.0.0.1 1
-    use_certificate good
-    mkdir "$BATS_TEST_TMPDIR/.aws"
-    printf '[default]\nca_bundle = %s\n' "$BATS_TEST_TMPDIR/good.crt" >"$BATS_TEST_TMPDIR/.aws/config"
-    "$DDBLOCK" table create --endpoint "https://127.0.0.1:$front_port" "$TABLE"
-}
-
 @test "a certificate of an unknown authority" {
     make_certificate good IP:127.0.0.1 1
     make_certificate other IP:127.0.0.1 1
@@ -56,13 +48,6 @@ use_certificate() {
     [[ $output == *"certificate problem"*"127.0.0.1"* ]]
     run -69 env AWS_CA_BUNDLE="$BATS_TEST_TMPDIR/elsewhere.crt" "$DDBLOCK" doctor "${PLACE[@]}"
     [[ $output == *"connection: cannot reach 127.0.0.1:$front_port: certificate problem"* ]]
-}
-
-@test "an expired certificate" {
-    make_expired_certificate over
-    use_certificate over
-    AWS_CA_BUNDLE=$BATS_TEST_TMPDIR/over.crt run -69 ddblock run -n lock -- true
-    [[ $output == *"certificate problem"*"certificate has expired"* ]]
 }
 
 @test "a missing CA file" {

@@ -7,4 +7,8 @@
 void certificate_make(const char *subject_alternative_name, const char *certificate_file,
                       const char *with_key_file);
 
+/* The same for a certificate that expired yesterday. */
+void certificate_make_expired(const char *subject_alternative_name, const char *certificate_file,
+                              const char *with_key_file);
+
 #endif

@@ -40,8 +40,7 @@ void http_case_open(struct http_case *c, const struct step *steps, size_t step_c
     http_case_open_client(c, url, NULL);
 }
 
-void http_case_open_tls(struct http_case *c, const char *name, const struct step *steps,
-                        size_t step_count)
+void http_case_open_tls(struct http_case *c, const struct step *steps, size_t step_count)
 {
     char key_file[128];
     char url[64];
@@ -49,7 +48,7 @@ void http_case_open_tls(struct http_case *c, const char *name, const struct step
     *c = (struct http_case){0};
     temp_dir_make(&c->dir);
     (void)snprintf(key_file, sizeof(key_file), "%s/key.pem", c->dir.path);
-    certificate_make(name, c->dir.file, key_file);
+    certificate_make("IP:127.0.0.1", c->dir.file, key_file);
     c->server = http_server_start(&(struct http_server_options){steps, step_count, key_file});
     (void)snprintf(url, sizeof(url), "https://127.0.0.1:%u/", http_server_port(c->server));
     http_case_open_client(c, url, c->dir.file);

@@ -31,9 +31,8 @@ int http_case_without_proxies(void **state);
 
 void http_case_open(struct http_case *c, const struct step *steps, size_t step_count);
 
-/* The same with TLS: a server for this name, which the client trusts. */
-void http_case_open_tls(struct http_case *c, const char *name, const struct step *steps,
-                        size_t step_count);
+/* The same with TLS, and a certificate that the client trusts. */
+void http_case_open_tls(struct http_case *c, const struct step *steps, size_t step_count);
 
 /* A client alone; ca_file may be NULL. */
 void http_case_open_client(struct http_case *c, const char *url, const char *ca_file);

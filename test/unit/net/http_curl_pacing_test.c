@@ -28,7 +28,7 @@ TEST(a_connection_that_the_server_closes_is_replaced_without_a_pause)
     for (size_t i = 1; i < CONNECTIONS; i++) {
         steps[i] = (struct step){STEP_REPLY_CLOSE, reply};
     }
-    http_case_open_tls(&c, "IP:127.0.0.1", steps, CONNECTIONS);
+    http_case_open_tls(&c, steps, CONNECTIONS);
     frozen = clock_now();
     http_case_submit(&c, 0, "{}", INT32_MAX);
     while (http_server_requests(c.server) == 0) {

@@ -1,4 +1,5 @@
-/* http_curl_tls_test.c - which certificates the HTTP client over libcurl trusts. */
+/* http_curl_tls_test.c - how the HTTP client over libcurl reads its CA file, and opens connections
+ * with TLS. dynamodb/connections_test.c tests which certificates it trusts. */
 #include "support/testing.h"
 
 #include <netinet/in.h>
@@ -11,58 +12,6 @@
 #include "unit/net/http_case.h"
 
 #define REPLY_200_CLOSE "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\n{}"
-
-TEST(a_certificate_that_is_trusted)
-{
-    struct http_case c;
-
-    http_case_open_tls(&c, "IP:127.0.0.1", NULL, 0);
-    http_case_expect_200(&c);
-    http_case_expect_200(&c);
-    assert_int_equal(http_server_connections(c.server), 1);
-    http_case_close(&c);
-}
-
-TEST(a_certificate_that_is_not_trusted)
-{
-    struct http_case c;
-    char other[160];
-    char url[64];
-
-    http_case_open_tls(&c, "IP:127.0.0.1", NULL, 0);
-    c.client->operations->destroy(c.client, false);
-    (void)snprintf(other, sizeof(other), "%s/other.pem", c.dir.path);
-    certificate_make("IP:127.0.0.1", c.dir.file, other);
-    (void)snprintf(url, sizeof(url), "https://127.0.0.1:%u", http_server_port(c.server));
-    http_case_open_client(&c, url, c.dir.file);
-    expect_failure(http_case_ask(&c), HTTP_NOT_SENT, "certificate problem");
-    expect_failure(http_case_ask(&c), HTTP_NOT_SENT, c.dir.file);
-    c.client->operations->destroy(c.client, false);
-    http_case_open_client(&c, url, NULL);
-    expect_failure(http_case_ask(&c), HTTP_NOT_SENT, "(checked against the CAs in ");
-    assert_int_equal(http_server_requests(c.server), 0);
-    http_case_close(&c);
-}
-
-TEST(the_certificate_of_another_host)
-{
-    struct http_case c;
-
-    http_case_open_tls(&c, "DNS:elsewhere.test", NULL, 0);
-    expect_failure(http_case_ask(&c), HTTP_NOT_SENT, "certificate problem");
-    assert_int_equal(http_server_requests(c.server), 0);
-    http_case_close(&c);
-}
-
-TEST(a_file_without_certificates)
-{
-    struct http_case c;
-
-    http_case_open_tls(&c, "IP:127.0.0.1", NULL, 0);
-    temp_dir_write(&c.dir, "");
-    expect_failure(http_case_ask(&c), HTTP_NOT_SENT, "there are no CA certificates in");
-    http_case_close(&c);
-}
 
 /* Its name may come from the environment, and the sentence goes to a terminal. */
 TEST(a_ca_file_that_is_not_there_is_named_escaped)
@@ -83,8 +32,7 @@ TEST(the_ca_file_is_parsed_once)
     struct http_case c;
 
     http_case_open_tls(
-        &c, "IP:127.0.0.1",
-        STEPS({STEP_REPLY_CLOSE, REPLY_200_CLOSE}, {STEP_REPLY_CLOSE, REPLY_200_CLOSE}));
+        &c, STEPS({STEP_REPLY_CLOSE, REPLY_200_CLOSE}, {STEP_REPLY_CLOSE, REPLY_200_CLOSE}));
     http_case_expect_200(&c);
     assert_int_equal(unlink(c.dir.file), 0);
     http_case_await_closed(&c);
@@ -98,7 +46,7 @@ TEST(a_ca_file_that_has_changed_is_read_again)
     struct http_case c;
     char other[160];
 
-    http_case_open_tls(&c, "IP:127.0.0.1", STEPS({STEP_REPLY_CLOSE, REPLY_200_CLOSE}));
+    http_case_open_tls(&c, STEPS({STEP_REPLY_CLOSE, REPLY_200_CLOSE}));
     http_case_expect_200(&c);
     (void)snprintf(other, sizeof(other), "%s/other.pem", c.dir.path);
     certificate_make("IP:127.0.0.1", c.dir.file, other);
@@ -171,7 +119,7 @@ TEST(the_request_with_the_least_time_gets_the_next_connection)
     struct http_case c;
     char request[1024];
 
-    http_case_open_tls(&c, "IP:127.0.0.1", NULL, 0);
+    http_case_open_tls(&c, NULL, 0);
     http_case_expect_200(&c);
     for (uint64_t tag = 1; tag < CONNECTIONS; tag++) {
         http_case_submit(&c, tag, "{}", INT32_MAX);
@@ -232,7 +180,7 @@ TEST(a_request_takes_an_idle_connection_at_once)
 {
     struct http_case c;
 
-    http_case_open_tls(&c, "IP:127.0.0.1", NULL, 0);
+    http_case_open_tls(&c, NULL, 0);
     http_case_expect_200(&c);
     for (size_t sent = 2; sent < 20; sent++) {
         http_case_submit(&c, 1, "{}", PATIENCE_MS);
@@ -261,7 +209,7 @@ TEST(a_broken_connection_raises_no_signal)
 
     signals = 0;
     assert_int_equal(sigaction(SIGPIPE, &counting, &before), 0);
-    http_case_open_tls(&c, "IP:127.0.0.1", STEPS({STEP_RESET, NULL}));
+    http_case_open_tls(&c, STEPS({STEP_RESET, NULL}));
     expect_failure(http_case_ask(&c), HTTP_IN_DOUBT, "");
     http_case_close(&c);
     assert_int_equal(signals, 0);
