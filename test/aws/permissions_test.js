@@ -14,7 +14,7 @@ const { bareEnvironment } = require("../support/environment");
 const { BUILD, DDBLOCK, ROOT, start } = require("../support/tool");
 const { errorReply, tap, tapTable } = require("../support/wiretap");
 const {
-    ATTRIBUTES_BY_USE, CLOSED, CONDITIONS, JOBS, KEYS, LISTS, OPEN, WHERE,
+    ATTRIBUTES_BY_USE, CLOSED, CONDITIONS, JOBS, KEYS, LISTS, OPEN, WHERE, WITHOUT_ADDON,
     allowedFor, attributesFor, attributesOf, namedIn, read, rows, words
 } = require("./policy");
 
@@ -183,24 +183,6 @@ test("that test uses every command", async () =>
     assert.deepEqual(without(commands, USES.flatMap(([, lines]) => lines.map(line => line.split(" ")[0]))), []);
 });
 
-/* A Node.js program that cannot load the addon. It acquires, renews, shows, awaits and releases one lock. */
-const WITHOUT_ADDON = `
-    process.dlopen = () => { throw new Error("as in a bundle"); };
-    const [kind, lockTable] = process.argv.slice(1);
-    const DynamoDB = require("./test/npm/node_modules/aws-sdk/clients/dynamodb");
-    const client = new (require("./bindings/node")[kind])({
-        dynamodb: new DynamoDB({ endpoint: process.env.AWS_ENDPOINT_URL_DYNAMODB }),
-        lockTable,
-        partitionKey: "id",
-        ...kind === "FailOpen" ? { leaseDurationMs: 60000, heartbeatPeriodMs: 50 } : { acquirePeriodMs: 1000 }
-    });
-
-    client.withLock(kind, async () =>
-    {
-        await client.showLock(kind);
-        await require("assert").rejects(client.acquireLock(kind, { waitMs: 300 }), { code: "FailedToAcquireLock" });
-    });`;
-
 test("the manual lists what Node.js needs without the addon", { skip: !ENDPOINT }, async t =>
 {
     const sent = [];
@@ -211,7 +193,7 @@ test("the manual lists what Node.js needs without the addon", { skip: !ENDPOINT 
     async function actionsOf(kind, phrase)
     {
         sent.length = 0;
-        const { status, output } = await start(process.execPath, ["-e", WITHOUT_ADDON, kind, table], { env, cwd: ROOT }).ended;
+        const { status, output } = await start(process.execPath, ["-e", WITHOUT_ADDON, kind, table], { env }).ended;
         const needed = sent.flatMap(one => [one.action, ...attributesOf(one.parameters)]);
 
         assert.equal(status, 0, output);
@@ -226,18 +208,16 @@ test("the manual lists what Node.js needs without the addon", { skip: !ENDPOINT 
     assert.match(read("bindings/node/README.md").split("## Without the addon")[1], /`dynamodb:PutItem`/);
 });
 
-/* The proxy plays one condition of AWS's example at a time. */
+/* The proxy plays a condition of AWS's example that ministack does not know. */
 test("a denial names the condition that may be its cause", { skip: !ENDPOINT }, async t =>
 {
-    let denied = "dynamodb:ReturnValues ALL_NEW";
+    const denied = "dynamodb:ReturnValues ALL_NEW";
     const ddblock = await tapTable(t, ENDPOINT, (action, parameters, send) =>
         conditionsOf({ action, parameters }).includes(denied) ? errorReply("AccessDeniedException") : send(parameters));
 
     await ddblock(`acquire ${HOLD} --heartbeat 0 --lease 1h a`);
     t.after(() => fs.rmSync(HOLD_FILE, { force: true }));
     assert.match((await ddblock("run --fair --wait 20s a -- true")).output, /dynamodb:ReturnValues must allow ALL_NEW/);
-    denied = "dynamodb:Select ALL_ATTRIBUTES";
-    assert.match((await ddblock("show a")).output, /dynamodb:Select must allow ALL_ATTRIBUTES/);
 });
 
 test("under dynamodb:LeadingKeys, following the advice satisfies doctor and table check", { skip: !ENDPOINT }, async t =>
@@ -258,7 +238,7 @@ test("under dynamodb:LeadingKeys, following the advice satisfies doctor and tabl
     }
 });
 
-/* No emulator has IAM, so the proxy plays a policy from before the queue. */
+/* No emulator checks the attributes of a write, so the proxy plays a policy from before the queue. */
 test("a policy without \"waiters\" denies --fair at once, and nothing else", { skip: !ENDPOINT }, async t =>
 {
     const { ddblock } = await tap(t, ENDPOINT, (operation, parameters, send) =>

@@ -66,7 +66,25 @@ function attributesOf(parameters)
     ];
 }
 
+/* A Node.js program that cannot load the addon. It acquires, renews, shows, awaits and releases one lock. */
+const WITHOUT_ADDON = `
+    process.dlopen = () => { throw new Error("as in a bundle"); };
+    const [kind, lockTable] = process.argv.slice(1);
+    const DynamoDB = require("${ROOT}/test/npm/node_modules/aws-sdk/clients/dynamodb");
+    const client = new (require("${ROOT}/bindings/node")[kind])({
+        dynamodb: new DynamoDB({ endpoint: process.env.AWS_ENDPOINT_URL_DYNAMODB }),
+        lockTable,
+        partitionKey: "id",
+        ...kind === "FailOpen" ? { leaseDurationMs: 60000, heartbeatPeriodMs: 50 } : { acquirePeriodMs: 1000 }
+    });
+
+    client.withLock(kind, async () =>
+    {
+        await client.showLock(kind);
+        await require("assert").rejects(client.acquireLock(kind, { waitMs: 300 }), { code: "FailedToAcquireLock" });
+    });`;
+
 module.exports = {
-    ATTRIBUTES_BY_USE, CLOSED, CONDITIONS, JOBS, KEYS, LISTS, OPEN, WHERE,
+    ATTRIBUTES_BY_USE, CLOSED, CONDITIONS, JOBS, KEYS, LISTS, OPEN, WHERE, WITHOUT_ADDON,
     allowedFor, attributesFor, attributesOf, namedIn, read, rows, words
 };

@@ -26,7 +26,7 @@ test("a free lock that nobody waits for takes two writes and no read", options, 
     }
 });
 
-/* The emulators have no IAM, so the proxy stands in for a policy with dynamodb:Attributes. */
+/* No emulator checks the attributes of a write, so the proxy stands in for a policy with dynamodb:Attributes. */
 for (const [policy, message] of [["omits", "is not authorized"], ["denies", "with an explicit deny"]])
 {
     test(`a policy that ${policy} the attribute refuses only --fair, and the error names it`, options, async t =>

@@ -1,5 +1,5 @@
-/* fenced_examples_test.js - examples/payment_service.c and examples/read_and_commit.c on the main emulator: with roles
- * and the manual's permissions, and through freezes, kills, lost replies and outages. */
+/* fenced_examples_test.js - examples/payment_service.c and examples/read_and_commit.c on the main emulator: with roles,
+ * and through freezes, kills, lost replies and outages. */
 "use strict";
 
 const assert = require("assert");
@@ -23,7 +23,6 @@ const ROLES = {
     ECS: url => ({ AWS_CONTAINER_CREDENTIALS_FULL_URI: `${url}/role` })
 };
 
-const read = file => fs.readFileSync(path.join(ROOT, file), "utf8");
 const passOn = (operation, parameters, send) => send();
 
 /* Gives a case its own tables for locks and data. The case may replace "handle", whose send() takes no arguments. */
@@ -86,25 +85,6 @@ async function useRole(t, account, role)
         AWS_ENDPOINT_URL_DYNAMODB: `http://127.0.0.1:${Number(port)}`
     };
 }
-
-/* The proxy fakes IAM. It denies all but these statements for the locks, and these actions for the data. */
-function allowOnly(account, statements, dataActions)
-{
-    const allowed = table =>
-        (table === "locks" ? statements.flatMap(statement => statement.Action) : dataActions.map(name => `dynamodb:${name}`));
-
-    account.handle = (operation, parameters, send) =>
-    {
-        const parts = parameters.TransactItems?.flatMap(Object.entries).map(([kind, part]) => [`${kind}Item`, part]) ??
-            [[operation, parameters]];
-
-        return parts.every(([action, part]) => allowed(part.TableName).includes(`dynamodb:${action}`))
-            ? send() : errorReply("AccessDeniedException");
-    };
-}
-
-const LOCK_POLICY = JSON.parse(read("templates/iam-fail-open.json")).Statement;
-const COMMIT_POLICY = [...LOCK_POLICY, JSON.parse(/^\{"Effect".*/m.exec(read("docs/fencing.md"))[0])];
 
 /* Holds back the next commit. Resolves to its send(), and a function that gives the example its reply. */
 function catchCommit(account)
@@ -177,7 +157,6 @@ describe("payment_service", { skip: !MAIN, concurrency: 4 }, () =>
             const bank = await newBank(t);
 
             await useRole(t, bank, role);
-            allowOnly(bank, COMMIT_POLICY, ["PutItem", "UpdateItem"]);
             const service = bank.serve();
 
             await untilLogged(service, /order 1: (already )?paid/);
@@ -279,12 +258,10 @@ describe("payment_service", { skip: !MAIN, concurrency: 4 }, () =>
         await bank.expectBalances({ bank: -500, alice: 493, [name]: 7 });
     });
 
-    it("fails if it may not write, or cannot read its orders", async t =>
+    it("fails if it cannot read its orders", async t =>
     {
         const bank = await newBank(t);
 
-        allowOnly(bank, COMMIT_POLICY, []);
-        await expectEnd(bank.serve(), 1, /^order 1: .*AccessDenied/m);
         await expectEnd(bank.start("payment_service", "/nonexistent"), 1, /No such file/);
         await expectEnd(bank.start("payment_service", ROOT), 1, /cannot read the orders/);
     });
@@ -315,16 +292,6 @@ describe("read_and_commit", { skip: !MAIN }, () =>
         const { output } = await account.start("read_and_commit", titles[0]).ended;
 
         assert.deepEqual(output.trim().split("\n").map(line => line.slice("1. ".length)).sort(), titles.sort());
-    });
-
-    it("needs the statement of fencing.md", async t =>
-    {
-        const account = await newAccount(t, "reports");
-
-        allowOnly(account, LOCK_POLICY, ["GetItem", "UpdateItem"]);
-        await expectEnd(account.start("read_and_commit", "title"), 1, /^DENIED/);
-        allowOnly(account, COMMIT_POLICY, ["GetItem", "UpdateItem"]);
-        await expectEnd(account.start("read_and_commit", "title"), 0, /^1\. title\n$/);
     });
 
     for (const applied of [true, false])

@@ -62,12 +62,3 @@ publishes() {
     [[ $output == *" $metric "* ]]
     block "$PAGE" Statement json | grep -qF "\"cloudwatch:namespace\": \"$(cut -d ' ' -f 2 <<<"$metric")\""
 }
-
-@test "the policies here and in table.md have the actions of the template" {
-    node -e '
-        const [page, statement, template] = process.argv.slice(1).map(text => JSON.parse(text));
-        require("assert").deepStrictEqual(page.Statement[0].Action, template.Statement[0].Action);
-        require("assert").deepStrictEqual({ Sid: "LocksThatFailOpen", ...statement }, template.Statement[0]);' \
-        "$(block "$PAGE" Statement json)" "$(block docs/table.md UpdateItem json)" \
-        "$(cat "$ROOT/templates/iam-fail-open.json")"
-}

@@ -1,36 +1,300 @@
-/* policy_test.js - the manual's commands work under the policy of docs/cron-on-aws.md. No emulator has IAM, so a proxy
- * denies the actions that the policy lacks. */
+/* policy_test.js - tries the policy templates and the manual's IAM statements on ministack, which enforces them. Each
+ * allows its features, and they fail without it.
+ *
+ * ministack 1.5.33 does not know dynamodb:LeadingKeys, dynamodb:ReturnValues or the attributes of a write
+ * (dynamodb_service_context in ministack/core/iam_actions.py), so aws/permissions_test.js judges those by itself. */
 "use strict";
 
 const assert = require("assert");
 const fs = require("fs");
 const path = require("path");
-const { test } = require("node:test");
+const { after, before, describe, it, test } = require("node:test");
 
-const { ROOT } = require("../support/tool");
-const { errorReply, tapTable } = require("../support/wiretap");
+const { RELEASE_BUILD, ROOT } = require("../support/tool");
+const { CONDITIONS, LISTS, WITHOUT_ADDON, attributesFor, read, rows, words } = require("../aws/policy");
+const { closeAccount, openAccount } = require("./iam_account");
 
-const ENDPOINT = process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT;
-const PAGE = fs.readFileSync(path.join(ROOT, "docs/cron-on-aws.md"), "utf8");
-const ACTIONS = JSON.parse(/```json([^`]*)/.exec(PAGE)[1]).Statement.flatMap(statement => statement.Action);
-const COMMANDS = ["run --schedule @yearly job -- true", "jobs", "jobs --overdue job", "show job", "list --stale",
-    "list --held --prefix job", "pause --for 1h job", "resume job", "break --yes job", "raise --above 9",
-    "reset --yes job", "doctor"];
+const TOOL = path.join(RELEASE_BUILD, "cli/ddblock");
 
-test("the commands work, and doctor is brief", { skip: !ENDPOINT && "DDBLOCK_TEST_DYNAMODB_ENDPOINT is not set" }, async t =>
+const example = name => path.join(RELEASE_BUILD, `examples/example_${name}`);
+
+/* Returns the output of a program, and throws it if the program fails. */
+async function outputOf(child)
 {
-    const ddblock = await tapTable(t, ENDPOINT, (operation, parameters, send) =>
-        (operation === "CreateTable" || ACTIONS.includes(`dynamodb:${operation}`)
-            ? send(parameters) : errorReply("AccessDeniedException")));
+    const { status, output } = await child.ended;
 
-    for (const command of COMMANDS)
+    assert.equal(status, 0, output);
+    return output;
+}
+
+/* The same for a program that must be ended once it has printed this. */
+async function untilPrinted(child, pattern)
+{
+    let printed = "";
+
+    for (const stream of [child.stdout, child.stderr])
     {
-        const { status, output } = await ddblock(command);
-
-        assert.strictEqual(status, 0, `${command}: ${output}`);
+        stream.on("data", chunk => pattern.test(printed += chunk) && child.kill("SIGKILL"));
     }
-    const notes = (await ddblock("doctor")).output.match(/^note (?!connection|run).*/gm);
+    const { status, output } = await child.ended;
 
-    assert.strictEqual(notes.length, 4); /* legacy replicas, fences, and the two actions of fail-closed locks */
-    assert.deepStrictEqual(notes.filter(note => note.length > 90), []);
+    assert.notEqual(status, 0, "the program has ended by itself, as if all were well");
+    assert.ok(pattern.test(output), output);
+}
+
+/* Runs these commands of the tool, and returns their output. */
+async function ddblock(user, ...lines)
+{
+    let output = "";
+
+    for (const line of lines)
+    {
+        output += await outputOf(user.start(TOOL, line.split(" ")));
+    }
+    return output;
+}
+
+/* The features. Each throws if it does not work. */
+
+async function failOpen(user)
+{
+    await ddblock(user, "run --schedule @yearly job -- true", "show job", "jobs --overdue job", "pause --for 1h job", "resume job",
+        "reset --yes job", "raise --above 9 job", "acquire --hold-file hold --heartbeat 0 --lease 1h held",
+        "status --hold-file hold", "release --hold-file hold", "pause --for 1h job");
+    await untilPrinted(user.start(TOOL, ["watch", "job"]), /"job" is paused/);
+    await ddblock(user, "break --yes job");
+}
+
+function failClosed(user)
+{
+    return ddblock(user, "acquire --fail-closed --hold-file hold a", "show a", "status --hold-file hold", "release --hold-file hold",
+        "run --fail-closed a -- true", "acquire --fail-closed --hold-file hold a", "break --yes a");
+}
+
+async function withoutAddon(user)
+{
+    for (const kind of ["FailOpen", "FailClosed"])
+    {
+        await outputOf(user.start(process.execPath, ["-e", WITHOUT_ADDON, kind, "locks"]));
+    }
+}
+
+async function lists(user)
+{
+    await ddblock(user, "run --every 1h job -- true", "list --stale", "list --held --prefix job", "jobs", "raise --above 9",
+        "pause --for 1h job");
+    await untilPrinted(user.start(TOOL, ["watch"]), /"job" is paused/);
+}
+
+function listOfPartition(user)
+{
+    const program = `new (require(process.argv[1]).FailOpen)({
+        dynamodb: { endpoint: process.env.AWS_ENDPOINT_URL_DYNAMODB }, lockTable: "locks", partitionKey: "id", leaseDurationMs: 60000
+    }).listLocks({ partition: "a" })`;
+
+    return outputOf(user.start(process.execPath, ["-e", program, path.join(RELEASE_BUILD, "bindings/node")]));
+}
+
+function commit(user)
+{
+    return outputOf(user.start(example("read_and_commit"), ["title"]));
+}
+
+async function payment(user)
+{
+    const orders = path.join(await user.reset("locks", "ledger"), "orders");
+
+    fs.writeFileSync(orders, '{"id": "1", "from": "bank", "to": "alice", "cents": 5}\n');
+    await untilPrinted(user.start(example("payment_service"), [orders]), /order 1: (already )?paid/);
+}
+
+/* Without a permission of its own, doctor succeeds, and says what it could not check. */
+async function doctor(user)
+{
+    const output = await ddblock(user, "doctor", "table check locks");
+
+    assert.ok(!/without dynamodb:Describe(Table|TimeToLive)/.test(output), output);
+}
+
+async function legacyReplicas(user)
+{
+    const output = await ddblock(user, "doctor");
+
+    assert.ok(/^ok +replicas/m.test(output), output);
+}
+
+async function createTable(user)
+{
+    await user.reset();
+    await ddblock(user, "table create --tag a=b --forget --point-in-time-recovery locks");
+}
+
+function metric(user)
+{
+    return user.connect("cloudwatch").putMetricData({ Namespace: "ddblock", MetricData: [{ MetricName: "report", Value: 0 }] }).promise();
+}
+
+/* The statements */
+
+const actionsOf = statements => statements.flatMap(statement => statement.Action);
+const onTable = (table, ...actions) =>
+    ({ Effect: "Allow", Action: actions.map(name => `dynamodb:${name}`), Resource: `arn:aws:dynamodb:*:*:table/${table}` });
+
+function statementsIn(file)
+{
+    const blocks = file.endsWith(".json") ? [read(file)] : [...read(file).matchAll(/```json([^`]*)/g)].map(match => match[1]);
+
+    return blocks.filter(text => text.includes('"Effect"')).map(text => JSON.parse(text)).flatMap(json => json.Statement ?? json);
+}
+
+/* ministack knows neither the ARN of a global table nor the key cloudwatch:namespace, so it would deny what those two
+ * statements allow. Only their actions are tried. */
+function forMinistack(statement)
+{
+    const { Effect, Action } = statement;
+
+    return /^(dynamodb:DescribeGlobalTable|cloudwatch:PutMetricData)$/.test(Action) ? { Effect, Action, Resource: "*" } : statement;
+}
+
+const ADMIN = statementsIn("templates/iam-admin.json");
+const CRON = statementsIn("docs/cron-on-aws.md");
+const DATA = onTable("reports", "GetItem", "UpdateItem");
+
+/* aws/permissions_test.js and templates.bats check that docs/permissions.md and the tool have the same statements. */
+const named = (...ids) => ADMIN.filter(({ Sid }) => ids.includes(Sid));
+const OPEN = named("LocksThatFailOpen");
+const CLOSED = named("LocksThatFailClosed");
+
+/* Each row has the statements to try, the features that they allow, and what else those features need. */
+const BY_ACTION = {
+    LocksThatFailOpen: [OPEN, [failOpen]],
+    LocksThatFailClosed: [CLOSED, [failClosed]],
+    ListAndWatch: [named("ListAndWatch"), [lists, listOfPartition], OPEN],
+    Fences: [named("Fences"), [commit], [...OPEN, DATA]],
+    Doctor: [named("Doctor"), [doctor], OPEN],
+    DoctorGlobalTable: [named("DoctorGlobalTable"), [legacyReplicas], named("LocksThatFailOpen", "Doctor")],
+    CreateTable: [named("CreateTable"), [createTable], named("Doctor")],
+    "the data of a commit": [[DATA], [commit], named("LocksThatFailOpen", "Fences")],
+    "the data of a payment": [[onTable("ledger", "PutItem", "UpdateItem")], [payment], named("LocksThatFailOpen", "Fences")],
+    "table.md": [statementsIn("docs/table.md"), [failOpen]],
+    "fencing.md": [statementsIn("docs/fencing.md"), [commit], [...OPEN, DATA]],
+    "cron-on-aws.md, locks": [[CRON[0]], [failOpen]],
+    "cron-on-aws.md, lists and doctor": [[CRON[1]], [doctor, lists], [CRON[0]]],
+    "cron-on-aws.md, alarm": [[CRON[2]], [metric]]
+};
+
+/* ministack does not ask for the first when a new table has tags. Without the second, "table create" turns recovery on
+ * even if it is on already. */
+const DISPENSABLE = ["dynamodb:TagResource", "dynamodb:DescribeContinuousBackups"];
+
+/* These are made of the statements above, so they are taken away as a whole. */
+const TEMPLATES = {
+    "iam-fail-open.json": [[failOpen]],
+    "iam-fail-closed.json": [[failClosed, withoutAddon]],
+    "iam-doctor.json": [[doctor, legacyReplicas], OPEN],
+    "iam-admin.json": [[failOpen, failClosed, lists, listOfPartition, commit, doctor, legacyReplicas, createTable], [DATA]]
+};
+
+async function attempt(user, statements, features)
+{
+    await user.allow(statements.map(forMinistack));
+    for (const feature of features)
+    {
+        await user.reset("locks", "reports");
+        await feature(user);
+    }
+}
+
+/* The failure must name one of the missing actions. */
+function expectDenial(user, statements, features, missing)
+{
+    const message = new RegExp(missing.map(action => action.split(":")[1]).join("|"));
+
+    return assert.rejects(attempt(user, statements, features), { message }, `a denial of ${missing}`);
+}
+
+function without(statements, action)
+{
+    return statements.map(statement => ({ ...statement, Action: actionsOf([statement]).filter(other => other !== action) }))
+        .filter(statement => statement.Action.length > 0);
+}
+
+test("every template and every statement of the manual has a row", () =>
+{
+    const filesIn = directory => fs.readdirSync(path.join(ROOT, directory));
+    const pages = [".", "docs", "bindings/node", "bindings/python"].flatMap(directory =>
+        filesIn(directory).filter(name => name.endsWith(".md")).map(name => `${directory}/${name}`));
+    const tried = Object.values(BY_ACTION).flatMap(([statements]) => statements).map(one => JSON.stringify(one));
+
+    assert.deepEqual(pages.flatMap(statementsIn).filter(one => !tried.includes(JSON.stringify(one))), []);
+    assert.deepEqual(rows("statement").map(([id]) => words(id)[0]).filter(id => !(id in BY_ACTION)), []);
+    assert.deepEqual(filesIn("templates").filter(name => name.startsWith("iam-")).sort(), Object.keys(TEMPLATES).sort());
+});
+
+describe("on ministack", () =>
+{
+    let user;
+
+    before(async () => user = await openAccount());
+    after(closeAccount);
+
+    for (const [name, [statements, features, others = []]] of Object.entries(BY_ACTION))
+    {
+        it(`${name}: its features work, and need each of its actions`, async () =>
+        {
+            await attempt(user, [...others, ...statements], features);
+            for (const action of actionsOf(statements).filter(one => !DISPENSABLE.includes(one)))
+            {
+                await expectDenial(user, [...others, ...without(statements, action)], features, [action]);
+            }
+        });
+    }
+
+    for (const [name, [features, others = []]] of Object.entries(TEMPLATES))
+    {
+        it(`${name}: its features work, and fail without it`, async () =>
+        {
+            const statements = statementsIn(`templates/${name}`);
+
+            await attempt(user, [...others, ...statements], features);
+            await expectDenial(user, others, features, actionsOf(statements));
+        });
+    }
+
+    it("the policy that the tool prints allows only its own table and Region", async () =>
+    {
+        const printed = async place => JSON.parse(await ddblock(user, `table template iam ${place}`)).Statement;
+
+        await attempt(user, [...await printed("--region eu-west-1 locks"), DATA], [commit]);
+        for (const place of ["--region eu-west-1 others", "--region eu-west-2 locks"])
+        {
+            await expectDenial(user, [...await printed(place), DATA], [commit], actionsOf(OPEN));
+        }
+    });
+
+    it("reads work with the values of dynamodb:Select and dynamodb:Attributes in ddblock-table(1)", async () =>
+    {
+        const selects = words(CONDITIONS.find(([key]) => key.includes("dynamodb:Select"))[1]);
+        const reads = () => ddblock(user, "show a", "list");
+        const restricted = (values, attributes) => named("LocksThatFailOpen", "ListAndWatch").map(statement => ({
+            ...statement,
+            Condition: { StringEquals: { "dynamodb:Select": values }, "ForAllValues:StringEquals": { "dynamodb:Attributes": attributes } }
+        }));
+
+        await attempt(user, restricted(selects, attributesFor([LISTS])), [reads]);
+        await expectDenial(user, restricted(selects, attributesFor([])), [reads], ["dynamodb:Scan"]);
+        await expectDenial(user, restricted(["ALL_ATTRIBUTES"], attributesFor([LISTS])), [reads], ["dynamodb:Scan"]);
+        await assert.rejects(attempt(user, restricted(["SPECIFIC_ATTRIBUTES"], attributesFor([LISTS])), [reads]),
+            /dynamodb:Select must allow ALL_ATTRIBUTES/);
+    });
+
+    it("doctor is brief under the policy of cron-on-aws.md", async () =>
+    {
+        await user.allow(CRON);
+        await user.reset("locks");
+        const notes = (await ddblock(user, "doctor")).match(/^note (?!connection|run).*/gm);
+
+        assert.strictEqual(notes.length, 4); /* legacy replicas, fences, and the two actions of fail-closed locks */
+        assert.deepStrictEqual(notes.filter(note => note.length > 90), []);
+    });
 });
