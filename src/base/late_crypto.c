@@ -86,8 +86,9 @@ static ddblock_status follow_linker(void *handle, void **ret_preferred, ddblock_
     if (program == NULL || allocator != dlsym(program, "CRYPTO_malloc")) {
         return DDBLOCK_OK;
     }
-    /* OpenSSL 3.0 added the second function, in the same object file as the first. */
-    if (has_own(program, handle, "EVP_MD_CTX_new") && !has_own(program, handle, "EVP_MD_fetch")) {
+    /* OpenSSL 3.0 added the second function, and made the third a macro. */
+    if (has_own(program, handle, "EVP_MD_CTX_new") && !has_own(program, handle, "EVP_MD_fetch") &&
+        has_own(program, handle, "EVP_MD_size")) {
         return status_set(error, DDBLOCK_INVALID,
                           "this program cannot use a table, since it exports functions of "
                           "BoringSSL or an old OpenSSL, which replace those of the system's "

@@ -51,10 +51,12 @@ static bool are_in_one_file(void *scope, const char *name, const char *other_nam
 }
 
 /* dlsym(3) ignores symbol versions. So if the program links OpenSSL 1.1 as well, it may find a
- * function there, although libcurl does not. The second function of each pair is new in 3.0. */
+ * function there, although libcurl does not. The second function of each pair is new in 3.0.
+ * None of them is used as a callback: a function whose address a program without PIE takes seems to
+ * be in that program. */
 static bool is_one_openssl(void *scope)
 {
-    return are_in_one_file(scope, "X509_free", "OPENSSL_version_major") &&
+    return are_in_one_file(scope, "OpenSSL_version_num", "OPENSSL_version_major") &&
            are_in_one_file(scope, "SSL_CTX_new", "SSL_CTX_new_ex");
 }
 
