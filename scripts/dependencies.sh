@@ -303,7 +303,7 @@ apt_apart() {
 }
 
 # unpack_debian DIR ARCHITECTURE PACKAGE…: unpacks these packages of this Debian into DIR/root, with all that they
-# depend on. Nothing is installed or configured.
+# depend on. Nothing is installed or configured. DEBIAN_SUITE chooses another Debian.
 unpack_debian() {
     local dir=$1 name package
     rm -rf "$dir/root"
@@ -312,7 +312,7 @@ unpack_debian() {
         ln -s "usr/$name" "$dir/root/$name"
     done
     : >"$dir/status"
-    apt_apart "$dir" deb "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)" \
+    apt_apart "$dir" deb "${DEBIAN_SUITE-$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)}" \
         -o "Dir::State::status=$dir/status" -o "APT::Architecture=$2" -o "APT::Architectures::=$2"
     apt-get "${apt_options[@]}" -y --no-install-recommends --download-only install "${@:3}"
     for package in "$dir"/cache/archives/*.deb; do

@@ -21,6 +21,7 @@ setup() {
 }
 
 teardown() {
+    stop_front
     [ -z "${server_pid-}" ] || kill "$server_pid"
 }
 
@@ -52,7 +53,7 @@ installs_for_node() {
 @test "the wheel" {
     python3 -m venv .venv
     PATH=$PWD/.venv/bin:$PATH PIP_NO_INDEX=1 follow 'the wheel'
-    python_takes_a_lock
+    python_takes_a_lock .venv/bin/python
 }
 
 @test "the npm package, with this system's npm" {
@@ -61,6 +62,6 @@ installs_for_node() {
 
 @test "the npm package, with the newest npm and Node.js" {
     use_npm_registry
-    use_newest_npm
+    use_node latest latest
     installs_for_node
 }

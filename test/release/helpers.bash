@@ -13,26 +13,54 @@ use_https_table() {
     "$DDBLOCK" table create "${PLACE[@]:0:4}" "$TABLE"
 }
 
+# readme_program_runs LANGUAGE FILE INTERPRETER: the README's program prints its token over HTTPS, and refuses a
+# certificate from another CA or for another host. A lock file would not do, since it never loads OpenSSL.
+readme_program_runs() {
+    [ -n "${front_pid-}" ] || use_https_table
+    make_certificate other IP:127.0.0.1 1
+    awk -v language="$1" '/^```/ { inside = $0 == "```" language; next } inside' "$ROOT/README.md" |
+        sed "s/\"locks\"/\"$TABLE\"/" >"$2"
+    run -0 trusting good 127.0.0.1 "$3" "$2"
+    [[ $output == 'token '[1-9] ]]
+    sed -Ei 's/(waitMs: |timeout=)[0-9]+/\10/' "$2" # it would try again until its wait ends
+    run -1 trusting other 127.0.0.1 "$3" "$2"
+    [[ $output == *certificate* ]]
+    run -1 trusting good localhost "$3" "$2"
+    [[ $output == *certificate* ]]
+}
+
+# trusting CERTIFICATE HOST COMMAND…: runs a command that reaches the front by this name.
+trusting() {
+    AWS_CA_BUNDLE=$BATS_TEST_TMPDIR/$1.crt AWS_ENDPOINT_URL=https://$2:$front_port "${@:3}"
+}
+
+# python_takes_a_lock INTERPRETER: in a file and on a table.
 python_takes_a_lock() {
-    .venv/bin/python -c 'import ddblock; ddblock.file("locks").lock("a").acquire().release()'
+    "$1" -c 'import ddblock; ddblock.file("locks").lock("a").acquire().release()'
+    readme_program_runs python first.py "$1"
 }
 
 node_takes_a_lock() {
     node -e 'const { FailOpen, fileStore } = require("ddblock");
         new FailOpen({ store: fileStore("locks"), leaseDurationMs: 6e4 }).withLock("a", lock => console.log(`${lock.fencingToken}`))' | grep '^[1-9]'
+    readme_program_runs js first.mjs node
 }
 
-# unpack_latest PACKAGE DIRECTORY
-unpack_latest() {
+# unpack_npm_package PACKAGE@VERSION DIRECTORY
+unpack_npm_package() {
+    local archive
+    archive=$(npm pack --silent "$1")
     mkdir "$2"
-    tar -xzf "$(npm pack --silent "$1@latest")" -C "$2" --strip-components 1
+    tar -xzf "$archive" -C "$2" --strip-components 1
+    rm "$archive"
 }
 
-# Puts the newest npm and Node.js first in PATH, through the directory bin.
-use_newest_npm() {
-    unpack_latest npm newest-npm
-    unpack_latest "node-linux-$(node -p process.arch)" newest-node
-    ln -s "$PWD/newest-npm/bin/npm-cli.js" bin/npm
-    PATH=$PWD/bin:$PWD/newest-node/bin:$PATH
-    echo "# npm $(npm --version), Node.js $(node --version)" >&3
+# use_node VERSION NPM_VERSION: puts that build from nodejs.org first in PATH, with that npm.
+use_node() {
+    local directory=$BATS_TEST_TMPDIR/node
+    unpack_npm_package "node-linux-$(node -p process.arch)@$1" "$directory"
+    unpack_npm_package "npm@$2" "$directory/npm"
+    ln -s ../npm/bin/npm-cli.js "$directory/bin/npm"
+    PATH=$directory/bin:$PATH
+    echo "# npm $(npm --version), Node.js $(node --version) with OpenSSL $(node -p process.versions.openssl)" >&3
 }

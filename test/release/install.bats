@@ -12,6 +12,10 @@ setup() {
     cd own || exit
 }
 
+teardown() {
+    stop_front
+}
+
 # follow PART: runs the commands after "scripts/release PART", to the end of their block.
 follow() {
     awk -v from="scripts/release $1$" '/^```/ && on { exit } on { print substr($0, 3) } $0 ~ from { on = 1 }' "$ROOT/docs/packaging.md" |
@@ -38,12 +42,12 @@ installs_for_node() {
 
 @test "the wheel, with this system's pip and with the newest" {
     CC=false follow wheel
-    python_takes_a_lock
+    python_takes_a_lock .venv/bin/python
     .venv/bin/pip install --upgrade pip
     .venv/bin/pip uninstall --yes ddblock
     echo "# $(.venv/bin/pip --version | cut -d ' ' -f 1,2)" >&3
     CC=false follow wheel
-    python_takes_a_lock
+    python_takes_a_lock .venv/bin/python
 }
 
 @test "the requirements with markers name both wheels, and choose this machine's" {
@@ -52,7 +56,7 @@ installs_for_node() {
     [ "$(grep -cE '2014_(\w+)\.manylinux_2_17_\1\.whl .* platform_machine == "\1"$' requirements)" -eq 2 ]
     python3 -m venv .venv
     CC=false .venv/bin/pip install -r requirements
-    python_takes_a_lock
+    python_takes_a_lock .venv/bin/python
 }
 
 @test "the npm package, with this system's npm" {
@@ -60,7 +64,7 @@ installs_for_node() {
 }
 
 @test "the npm package, with the newest npm and Node.js" {
-    use_newest_npm
+    use_node latest latest
     installs_for_node
     # As on Alpine, where the addon is compiled: bindings/node/README.md.
     rm -r node_modules/ddblock/bindings/node/prebuilt
