@@ -8,7 +8,8 @@
  * receipt stops a second payment. So it is harmless to repeat an order or a commit.
  *
  * The service outlasts outages, and SIGTERM ends it within Docker's ten seconds, unless its log
- * blocks. To make it yours, replace the first two parts. See docs/fencing.md. */
+ * blocks. To make it yours, replace the names, struct order and parts 1 and 2.
+ * See docs/fencing.md. */
 #define _POSIX_C_SOURCE 200809L
 
 #include <ddblock/ddblock.h>
