@@ -157,7 +157,7 @@ END
 }
 
 # HTTP alone. It trusts no certificates of its own accord, as each system has them elsewhere: see
-# src/net/http_curl_trust.c.
+# src/net/curl/trust.c.
 build_curl() {
     unpack curl
     with_root cmake -B build -DCMAKE_BUILD_TYPE=Release -DCMAKE_INSTALL_PREFIX="$ROOT" -DCMAKE_INSTALL_LIBDIR=lib \

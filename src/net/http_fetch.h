@@ -8,7 +8,7 @@
 #include <stdatomic.h>
 
 #include "base/buffer.h"
-#include "net/ca_runtime.h"
+#include "net/tls/ca_runtime.h"
 #include "net/http.h"
 #include "wire/url.h"
 

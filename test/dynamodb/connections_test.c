@@ -10,7 +10,7 @@
 
 #include "base/clock.h"
 #include "dynamodb/tunnel.h"
-#include "net/http_curl_old.h"
+#include "net/curl/old.h"
 #include "store/dynamodb/exchange/pool.h"
 #include "store/dynamodb/store.h"
 #include "store/open.h"

@@ -131,6 +131,6 @@ TEST_ON_BOTH_EMULATORS(nothing_is_lost_in_a_storm)
     struct table table;
 
     table_open(&table, *state);
-    storm(table.direct, 24, 30); /* more than BATCH_ABOVE of http_curl.c at a time */
+    storm(table.direct, 24, 30); /* more than BATCH_ABOVE of curl/client.c at a time */
     table_close(&table);
 }

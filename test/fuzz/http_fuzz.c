@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "net/http_curl.h"
+#include "net/curl/client.h"
 
 enum { REPLY_SIZE_MAX = 2048, PATIENCE_MS = 5000, TURN_MS = 20 };
 

@@ -6,7 +6,7 @@
 #include <openssl/pem.h>
 
 #include "base/late_library.h"
-#include "net/plain_pem.h"
+#include "net/tls/plain_pem.h"
 
 static void assert_is_next(BIO *file, const uint8_t *ours, size_t our_size)
 {

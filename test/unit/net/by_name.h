@@ -7,7 +7,7 @@
 #include "unit/net/http_case.h"
 
 /* The file itself, to see its router and to age the book's answer. */
-#include "net/http_curl.c"
+#include "net/curl/client.c"
 
 #define OLD  "127.0.0.2"
 #define NEW  "127.0.0.3"

@@ -2,7 +2,7 @@
 #ifndef TEST_UNIT_NET_HTTP_CASE_H
 #define TEST_UNIT_NET_HTTP_CASE_H
 
-#include "net/http_curl.h"
+#include "net/curl/client.h"
 #include "support/http_server.h"
 #include "support/temp_dir.h"
 

@@ -1,4 +1,4 @@
-/* proxy_test.c - the proxy variables. http_curl_names_test.c tries them on libcurl. */
+/* proxy_test.c - the proxy variables. curl/names_test.c tries them on libcurl. */
 #include "support/testing.h"
 
 #include "net/proxy.h"

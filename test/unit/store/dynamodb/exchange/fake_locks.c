@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "net/http_curl.h"
+#include "net/curl/client.h"
 #include "support/testing.h"
 #include "unit/store/dynamodb/dynamodb_case.h"
 #include "wire/json_text.h"
