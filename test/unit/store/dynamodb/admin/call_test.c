@@ -15,7 +15,7 @@ static struct instant clock_now_faked(void)
 
 /* The files themselves, to give them that time. */
 #define clock_now clock_now_faked
-#include "store/dynamodb/call.c"
+#include "store/dynamodb/admin/call.c"
 #include "store/dynamodb/link.c"
 #undef clock_now
 

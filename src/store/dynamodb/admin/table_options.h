@@ -1,6 +1,6 @@
 /* table_options.h - checks the options for creating a table. */
-#ifndef STORE_DYNAMODB_TABLE_OPTIONS_H
-#define STORE_DYNAMODB_TABLE_OPTIONS_H
+#ifndef STORE_DYNAMODB_ADMIN_TABLE_OPTIONS_H
+#define STORE_DYNAMODB_ADMIN_TABLE_OPTIONS_H
 
 #include "store/dynamodb/options.h"
 

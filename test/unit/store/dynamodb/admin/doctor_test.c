@@ -2,7 +2,7 @@
 #include "support/testing.h"
 
 #include "base/buffer.h"
-#include "store/dynamodb/doctor.h"
+#include "store/dynamodb/admin/doctor.h"
 #include "unit/store/dynamodb/fake_http.h"
 
 #define FAULT(code, message)                                                                       \

@@ -1,6 +1,6 @@
 /* doctor.h - checks the lock table, and the settings and permissions that are needed to use it. */
-#ifndef STORE_DYNAMODB_DOCTOR_H
-#define STORE_DYNAMODB_DOCTOR_H
+#ifndef STORE_DYNAMODB_ADMIN_DOCTOR_H
+#define STORE_DYNAMODB_ADMIN_DOCTOR_H
 
 #include "store/dynamodb/link.h"
 #include "store/dynamodb/options.h"

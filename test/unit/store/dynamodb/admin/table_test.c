@@ -15,9 +15,9 @@ static struct instant clock_now_faked(void)
 
 /* The files themselves, to give them that time. */
 #define clock_now clock_now_faked
-#include "store/dynamodb/call.c"
+#include "store/dynamodb/admin/call.c"
 #include "store/dynamodb/link.c"
-#include "store/dynamodb/table.c"
+#include "store/dynamodb/admin/table.c"
 #undef clock_now
 
 #include "unit/store/dynamodb/fake_http.h"

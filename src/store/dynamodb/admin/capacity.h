@@ -1,6 +1,6 @@
 /* capacity.h - tells `ddblock doctor` how many locks and waiters a table's limits allow. */
-#ifndef STORE_DYNAMODB_CAPACITY_H
-#define STORE_DYNAMODB_CAPACITY_H
+#ifndef STORE_DYNAMODB_ADMIN_CAPACITY_H
+#define STORE_DYNAMODB_ADMIN_CAPACITY_H
 
 #include "store/findings.h"
 #include "wire/table_description.h"

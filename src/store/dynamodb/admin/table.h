@@ -1,6 +1,6 @@
 /* table.h - creates the lock table. */
-#ifndef STORE_DYNAMODB_TABLE_H
-#define STORE_DYNAMODB_TABLE_H
+#ifndef STORE_DYNAMODB_ADMIN_TABLE_H
+#define STORE_DYNAMODB_ADMIN_TABLE_H
 
 #include "store/dynamodb/link.h"
 #include "store/dynamodb/options.h"

@@ -1,5 +1,5 @@
 /* capacity.c - tells `ddblock doctor` how many locks and waiters a table's limits allow. */
-#include "store/dynamodb/capacity.h"
+#include "store/dynamodb/admin/capacity.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* call.h - a blocking request to DynamoDB, for creating and examining the lock table. */
-#ifndef STORE_DYNAMODB_CALL_H
-#define STORE_DYNAMODB_CALL_H
+#ifndef STORE_DYNAMODB_ADMIN_CALL_H
+#define STORE_DYNAMODB_ADMIN_CALL_H
 
 #include "base/buffer.h"
 #include "store/dynamodb/link.h"
