@@ -53,7 +53,7 @@ static void read_description(struct bytes body)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    const struct dynamodb_scene scene = {
+    const struct dynamodb_context context = {
         .operation = "GetItem",
         .table = &table,
         .aws = {.region = "eu-west-1", .credentials_from = "a test"}};
@@ -68,7 +68,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     assert(text_is_utf8(bytes_from_string(reply.message)));
     read_description(body);
     (void)dynamodb_reply_has_table_status(&reply, "Table", "ACTIVE");
-    (void)dynamodb_explain_fault(&reply, &scene, &error);
+    (void)dynamodb_explain_fault(&reply, &context, &error);
     check_sentence(&error);
     return 0;
 }

@@ -42,7 +42,7 @@ static void read_as_transaction(struct bytes input)
 
     if (exchange_body_read(json, &body, &error) == DDBLOCK_OK &&
         commit_body_init(&commit, body, bytes_from_string(",\"fence\""), 1, &error) == DDBLOCK_OK &&
-        commit_body_renew_token(&commit, &error) == DDBLOCK_OK) {
+        commit_body_renew_request_token(&commit, &error) == DDBLOCK_OK) {
         check_commit(body, &commit);
     } else {
         assert(error.status == DDBLOCK_INVALID);
@@ -54,7 +54,7 @@ static void read_as_transaction(struct bytes input)
 static void read_as_reply(int http_status, struct bytes input)
 {
     const struct commit_body commit = {.own_items = 1, .fences = 1};
-    const struct exchange_scene scene = {
+    const struct exchange_context context = {
         .operation = "TransactWriteItems",
         .commit = &commit,
         .aws = {.region = "eu-west-1", .credentials_from = "the options"},
@@ -63,7 +63,7 @@ static void read_as_reply(int http_status, struct bytes input)
     struct exchange_attempt attempt = {0};
     ddblock_status status;
 
-    exchange_attempt_read(&attempt, &scene, &http);
+    exchange_attempt_read(&attempt, &context, &http);
     status = attempt.result.status;
     if (status == DDBLOCK_OK) {
         assert(http_status == 200 && !attempt.in_doubt && attempt.answer.body.size > 0);

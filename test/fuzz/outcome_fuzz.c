@@ -34,10 +34,10 @@ static void check_record(const struct record *record)
 
 /* Applied only with a 200 to a write, refused only with the one code that says so to a write; a
  * write is in doubt wherever the body is not DynamoDB's. */
-static void check_outcome(const struct dynamodb_question *question, const struct http_reply *http,
+static void check_outcome(const struct dynamodb_reading *reading, const struct http_reply *http,
                           const struct outcome *outcome, const char *message)
 {
-    bool is_write = request_is_write(question->kind);
+    bool is_write = request_is_write(reading->kind);
     bool is_json = json_text_is_valid(http->body) && json_text_is_object(http->body);
     struct dynamodb_reply answer = {0};
 
@@ -52,7 +52,8 @@ static void check_outcome(const struct dynamodb_question *question, const struct
         break;
     case OUTCOME_REFUSED:
         assert(is_write && http->status >= 400 && http->status < 500 && is_json);
-        assert(dynamodb_outcome_parse(http, &answer) && dynamodb_fault_is_refusal(&answer));
+        assert(dynamodb_outcome_parse(http, &answer) &&
+               dynamodb_fault_is_failed_condition(&answer));
         check_record(&outcome->record);
         break;
     case OUTCOME_IN_DOUBT:
@@ -69,9 +70,9 @@ static void check_outcome(const struct dynamodb_question *question, const struct
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct bytes input = bytes_from(data, size);
-    struct dynamodb_question question = {
+    struct dynamodb_reading reading = {
         .kind = kinds[fuzz_take(&input) % KINDS],
-        .scene = {.table = &table, .aws = {.region = "eu-west-1", .credentials_from = "a test"}}};
+        .context = {.table = &table, .aws = {.region = "eu-west-1", .credentials_from = "a test"}}};
     struct http_reply http = {.result = HTTP_REPLIED,
                               .status = statuses[fuzz_take(&input) % STATUSES]};
     uint8_t headers = fuzz_take(&input);
@@ -80,11 +81,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     /* An odd one has a wrong checksum (except for a chance of 2^-32, and if there is none). */
     http.crc32 = headers % 2 != 0 ? INT64_C(0xDEADBEEF) : -1;
     http.retry_after_ms = headers >= 0x80 ? headers : -1;
-    question.clock_corrected = fuzz_take(&input) % 2 != 0;
+    reading.clock_corrected = fuzz_take(&input) % 2 != 0;
     http.body = input;
     memset(&reply, 0xA5, sizeof(reply));
-    dynamodb_outcome_read(&question, &http, &reply);
+    dynamodb_outcome_read(&reading, &http, &reply);
     assert(memchr(reply.message, '\0', sizeof(reply.message)) != NULL);
-    check_outcome(&question, &http, &reply.outcome, reply.message);
+    check_outcome(&reading, &http, &reply.outcome, reply.message);
     return 0;
 }

@@ -8,7 +8,7 @@
 #include "wire/dynamodb_reply.h"
 
 /* The operation, the table, and the identity that sent the request. */
-struct dynamodb_scene {
+struct dynamodb_context {
     const char *operation; /* "GetItem" */
     const struct dynamodb_table *table;
     struct aws_description aws;
@@ -22,7 +22,7 @@ struct dynamodb_scene {
 
 /* Sets error to the result of dynamodb_fault_status() and an explanation. Returns that status. */
 ddblock_status dynamodb_explain_fault(const struct dynamodb_reply *reply,
-                                      const struct dynamodb_scene *scene, ddblock_error *error);
+                                      const struct dynamodb_context *context, ddblock_error *error);
 
 /* Describes an error that counts as no reply. Returns status, which is from dynamodb_fault_doubt.
  */

@@ -13,7 +13,7 @@ ddblock_status dynamodb_fault_status(const struct dynamodb_reply *reply);
 ddblock_status dynamodb_fault_doubt(int http_status, const struct dynamodb_reply *reply);
 
 /* True if the condition of a write did not hold. */
-bool dynamodb_fault_is_refusal(const struct dynamodb_reply *reply);
+bool dynamodb_fault_is_failed_condition(const struct dynamodb_reply *reply);
 
 /* True if a wrong clock on this machine may have caused the error: the time is part of the
  * signature. */

@@ -6,14 +6,14 @@
 #include "store/dynamodb/advice.h"
 #include "store/store.h"
 
-struct dynamodb_question {
+struct dynamodb_reading {
     enum request_kind kind;
-    struct page *page;           /* the page to fill, for REQUEST_LIST */
-    struct dynamodb_scene scene; /* dynamodb_outcome_read sets its operation */
-    int64_t first;               /* if the request creates the item, its token is first + 1 */
-    bool clock_corrected;        /* our clock was found to be wrong after the request was signed */
-    bool credentials_refused;    /* set by the reply: AWS refuses the credentials */
-    bool conflicted;             /* set by the reply: the write collided with a transaction */
+    struct page *page;               /* the page to fill, for REQUEST_LIST */
+    struct dynamodb_context context; /* dynamodb_outcome_read sets its operation */
+    int64_t first;                   /* if the request creates the item, its token is first + 1 */
+    bool clock_corrected;     /* our clock was found to be wrong after the request was signed */
+    bool credentials_refused; /* set by the reply: AWS refuses the credentials */
+    bool conflicted;          /* set by the reply: the write collided with a transaction */
     /* set by the reply: the request may have failed because of an optional attribute */
     bool attribute_refused;
 };
@@ -23,7 +23,7 @@ bool dynamodb_outcome_parse(const struct http_reply *http, struct dynamodb_reply
 
 /* Reads a reply into the outcome, the message and the page; leaves the tag alone. A write is in
  * doubt unless the reply clearly says what happened to it. */
-void dynamodb_outcome_read(struct dynamodb_question *question, const struct http_reply *http,
+void dynamodb_outcome_read(struct dynamodb_reading *reading, const struct http_reply *http,
                            struct store_reply *reply);
 
 #endif

@@ -8,8 +8,8 @@
 struct pending_request {
     struct pending_request *next; /* in the list of unused, unsent or parked requests */
     struct submission submission;
-    ddblock_status unclear; /* if not DDBLOCK_OK, the request failed with this status, and a
-                               DescribeTable is under way to explain why */
+    /* If not DDBLOCK_OK, the request has failed, and a DescribeTable is under way. */
+    ddblock_status status_to_explain;
     /* The request was denied, and is now sent without its optional attributes. */
     bool was_refused;
     /* It is parked until refused credentials have been replaced. */

@@ -13,9 +13,9 @@ struct dynamodb_call {
     const struct dynamodb_link *link;
     const struct dynamodb_table *table;
     const char *operation; /* "DescribeTable" */
-    const char *test_key;  /* as in struct dynamodb_scene */
+    const char *test_key;  /* as in struct dynamodb_context */
     struct dynamodb_body body;
-    struct buffer question;            /* the body's text */
+    struct buffer request_text;
     struct buffer answer;              /* after a success: the body, one JSON object */
     char code[DYNAMODB_CODE_SIZE_MAX]; /* after a failure: the error's code, or "" */
     bool in_doubt;        /* an attempt had no usable reply, and may have been carried out */

@@ -4,19 +4,19 @@
 #include "store/dynamodb/advice.h"
 #include "store/dynamodb/fault.h"
 
-static const struct dynamodb_scene usual = {
+static const struct dynamodb_context usual = {
     .operation = "GetItem",
     .table = &(const struct dynamodb_table){.name = "locks", .partition_key = "id"},
     .aws = {.region = "eu-west-1", .credentials_from = "a test"},
 };
 
-static void expect(const struct dynamodb_scene *scene, const char *code, const char *words)
+static void expect(const struct dynamodb_context *context, const char *code, const char *words)
 {
     struct dynamodb_reply reply = {0};
     ddblock_error error = {0};
 
     (void)snprintf(reply.code, sizeof(reply.code), "%s", code);
-    (void)dynamodb_explain_fault(&reply, scene, &error);
+    (void)dynamodb_explain_fault(&reply, context, &error);
     assert_contains(error.message, words);
 }
 
@@ -28,27 +28,27 @@ TEST(a_table_that_is_missing_is_made_with_its_keys)
                                   {"table_command", "ddblock table create"},
                                   {"sort_key", "--sort-key"}};
     char long_name[400] = "";
-    struct dynamodb_scene scene = usual;
+    struct dynamodb_context context = usual;
 
-    expect(&scene, "ResourceNotFoundException", "ddblock_table_create creates it");
+    expect(&context, "ResourceNotFoundException", "ddblock_table_create creates it");
     assert_int_equal(ddblock_set_wording(flags, 4), DDBLOCK_OK);
-    expect(&scene, "ResourceNotFoundException", "create --region eu-west-1 locks");
-    scene.partition_type = 'S';
-    expect(&scene, "ResourceNotFoundException", "create --region eu-west-1 locks");
-    scene.partition_type = 'N';
-    expect(&scene, "ResourceNotFoundException", "eu-west-1 --partition-key id:N locks");
-    scene.partition_type = 'B';
-    expect(&scene, "ResourceNotFoundException", "eu-west-1 --partition-key id:B locks");
-    scene.aws.profile_option = "two\nlines";
-    expect(&scene, "ResourceNotFoundException", "with the same options creates it");
+    expect(&context, "ResourceNotFoundException", "create --region eu-west-1 locks");
+    context.partition_type = 'S';
+    expect(&context, "ResourceNotFoundException", "create --region eu-west-1 locks");
+    context.partition_type = 'N';
+    expect(&context, "ResourceNotFoundException", "eu-west-1 --partition-key id:N locks");
+    context.partition_type = 'B';
+    expect(&context, "ResourceNotFoundException", "eu-west-1 --partition-key id:B locks");
+    context.aws.profile_option = "two\nlines";
+    expect(&context, "ResourceNotFoundException", "with the same options creates it");
     memset(long_name, 'x', sizeof(long_name) - 1);
-    scene.aws.profile_option = long_name;
-    expect(&scene, "ResourceNotFoundException", "with the same options creates it");
-    scene.aws.profile_option = NULL;
-    scene.table = &other;
-    scene.partition_type = 'S';
-    scene.sort_type = 'N';
-    expect(&scene, "ResourceNotFoundException",
+    context.aws.profile_option = long_name;
+    expect(&context, "ResourceNotFoundException", "with the same options creates it");
+    context.aws.profile_option = NULL;
+    context.table = &other;
+    context.partition_type = 'S';
+    context.sort_type = 'N';
+    expect(&context, "ResourceNotFoundException",
            "eu-west-1 --partition-key pk --sort-key sk:N locks");
 }
 
@@ -56,15 +56,15 @@ TEST(a_table_of_another_account_has_its_own_name)
 {
     const struct dynamodb_table table = {
         .name = "arn:aws:dynamodb:eu-west-1:111122223333:table/locks", .partition_key = "id"};
-    struct dynamodb_scene scene = usual;
+    struct dynamodb_context context = usual;
 
-    scene.aws.account_id = "444455556666";
-    expect(&scene, "AccessDeniedException",
+    context.aws.account_id = "444455556666";
+    expect(&context, "AccessDeniedException",
            "\"Resource\":\"arn:aws:dynamodb:eu-west-1:444455556666:table/locks\"");
-    scene.table = &table;
-    expect(&scene, "AccessDeniedException",
+    context.table = &table;
+    expect(&context, "AccessDeniedException",
            "\"Resource\":\"arn:aws:dynamodb:eu-west-1:111122223333:table/locks\"");
-    expect(&scene, "ResourceNotFoundException",
+    expect(&context, "ResourceNotFoundException",
            "no table arn:aws:dynamodb:eu-west-1:111122223333:table/locks: are region, account and");
 }
 
@@ -101,16 +101,16 @@ TEST(a_denial_names_the_policy_however_long_the_role_is)
         {"with an explicit deny in an identity-based policy", "an identity-based policy"},
         {"to perform: kms:Decrypt because no session policy allows", "by a session policy"},
     };
-    struct dynamodb_scene scenes[] = {usual, usual, usual};
+    struct dynamodb_context contexts[] = {usual, usual, usual};
     struct dynamodb_reply reply = {.code = "AccessDeniedException"};
     ddblock_error error = {0};
 
-    scenes[1].names_waiters = true;
-    scenes[2].test_key = "ddblock-doctor";
+    contexts[1].names_waiters = true;
+    contexts[2].test_key = "ddblock-doctor";
     for (size_t i = 0; i < ARRAY_SIZE(reasons); i++) {
         (void)snprintf(reply.message, sizeof(reply.message), "User: %0300d %s", 0, reasons[i][0]);
-        for (size_t j = 0; j < ARRAY_SIZE(scenes); j++) {
-            assert_int_equal(dynamodb_explain_fault(&reply, &scenes[j], &error), DDBLOCK_DENIED);
+        for (size_t j = 0; j < ARRAY_SIZE(contexts); j++) {
+            assert_int_equal(dynamodb_explain_fault(&reply, &contexts[j], &error), DDBLOCK_DENIED);
             assert_contains(error.message, reasons[i][1]);
             assert_lacks(error.message, "this would allow it");
         }
@@ -163,10 +163,10 @@ TEST(what_helps_against_throttling)
 
 TEST(keys_from_nowhere)
 {
-    struct dynamodb_scene scene = usual;
+    struct dynamodb_context context = usual;
 
-    scene.aws.credentials_from = NULL;
-    expect(&scene, "ExpiredToken", "the keys from nowhere have expired");
+    context.aws.credentials_from = NULL;
+    expect(&context, "ExpiredToken", "the keys from nowhere have expired");
 }
 
 TEST(what_may_mend_a_fault)
@@ -216,5 +216,5 @@ TEST(the_spellings_of_dynamodb_local_are_understood)
     assert_int_equal(dynamodb_explain_fault(&reply, &usual, &error), DDBLOCK_NO_TABLE);
     reply = local_reply("com.amazonaws.dynamodb.v20120810#ConditionalCheckFailedException",
                         "The conditional request failed");
-    assert_true(dynamodb_fault_is_refusal(&reply));
+    assert_true(dynamodb_fault_is_failed_condition(&reply));
 }
