@@ -34,25 +34,38 @@ struct duration pace_backoff(uint32_t failures, ddblock_status last_failure, uin
     return pace_at_least_1_ms(pace_jitter(duration_from_ms(window_ms), 0, 100, random));
 }
 
-/* Returns the delay before retrying the request that failed in this event. The store may ask for a
- * longer delay (x-amz-retry-after). Like the AWS SDKs, we then wait at most 5 s longer than our own
- * backoff. */
+/* Returns the delay before a retry. The store may have asked for a longer one (x-amz-retry-after).
+ * Like the AWS SDKs, we then wait at most 5 s longer than our own backoff. */
+struct duration pace_retry_after(uint32_t failures, ddblock_status last_failure,
+                                 struct duration asked, uint32_t random)
+{
+    struct duration least = pace_backoff(failures, last_failure, random);
+    struct duration most = {least.ns + duration_from_ms(RETRY_AFTER_MORE_MS).ns};
+
+    return duration_min(asked.ns < least.ns ? least : asked, most);
+}
+
+/* Returns the delay before retrying the request that failed in this event. */
 struct duration pace_retry(uint32_t failures, ddblock_status last_failure,
                            const struct event *event)
 {
-    struct duration least =
-        pace_backoff(event->quota_empty ? UINT32_MAX : failures, last_failure, event->random);
-    struct duration most = {least.ns + duration_from_ms(RETRY_AFTER_MORE_MS).ns};
-    struct duration asked = event->outcome != NULL ? event->outcome->retry_after : least;
+    struct duration asked =
+        event->outcome != NULL ? event->outcome->retry_after : duration_from_ms(0);
 
-    return duration_min(asked.ns < least.ns ? least : asked, most);
+    return pace_retry_after(event->quota_empty ? UINT32_MAX : failures, last_failure, asked,
+                            event->random);
+}
+
+bool pace_has_tries_left(uint32_t failures, uint32_t tries)
+{
+    return failures < (tries > 0 ? tries : TRIES_DEFAULT);
 }
 
 /* True if another try is allowed after this many failures. No retry is allowed while the store's
  * retry quota, which limits the retries of all requests together, is used up. */
 bool pace_may_retry(uint32_t failures, uint32_t tries, const struct event *event)
 {
-    return failures < (tries > 0 ? tries : TRIES_DEFAULT) && !event->quota_empty;
+    return pace_has_tries_left(failures, tries) && !event->quota_empty;
 }
 
 /* A conflicting transaction ends within milliseconds, so the write is repeated soon: 40 times a

@@ -45,12 +45,10 @@ ddblock_status aws_service_find_url(const struct lookup *lookup, enum endpoint_s
 /* Sleeps for a random time of up to RETRY_BASE_MS × 2^tried ("full jitter"). */
 static void wait_before(int tried)
 {
-    uint32_t random = 0;
     uint64_t ms = (uint64_t)RETRY_BASE_MS << tried;
     struct timespec rest = {0};
 
-    (void)random_fill(&random, sizeof(random));
-    rest.tv_nsec = (long)(ms * 1000000 * random >> 32);
+    rest.tv_nsec = (long)(ms * 1000000 * random_jitter() >> 32);
     (void)nanosleep(&rest, NULL); /* a signal only shortens the delay */
 }
 
