@@ -1,4 +1,4 @@
-/* call.h - a blocking request to DynamoDB, for creating and examining the lock table. */
+/* call.h - a blocking request to DynamoDB, to create or examine the table, or delete a lock. */
 #ifndef STORE_DYNAMODB_ADMIN_CALL_H
 #define STORE_DYNAMODB_ADMIN_CALL_H
 
