@@ -7,6 +7,8 @@
 
 #include <curl/curl.h>
 
+#include "base/late_library.h"
+
 /* True if this OpenSSL has the version that libcurl reports, such as "OpenSSL/3.0.19"
  * (curl_version_info(3), ssl_version). The last number is not compared, because some builds of
  * libcurl 7.74 garble it (Curl_ossl_version() in lib/vtls/openssl.c). */
@@ -41,19 +43,23 @@ static bool find(void *scope, const char *name, void *ret_function)
     return symbol != NULL;
 }
 
+/* A stub does not tell where its function is, so it counts as a match. */
 static bool are_in_one_file(void *scope, const char *name, const char *other_name)
 {
+    const void *symbol = dlsym(scope, name);
+    const void *other_symbol = dlsym(scope, other_name);
     Dl_info one;
     Dl_info other;
 
-    return dladdr(dlsym(scope, name), &one) != 0 && dladdr(dlsym(scope, other_name), &other) != 0 &&
-           one.dli_fbase == other.dli_fbase;
+    if (dladdr(symbol, &one) == 0 || dladdr(other_symbol, &other) == 0) {
+        return false;
+    }
+    return one.dli_fbase == other.dli_fbase || late_library_is_stub(symbol) ||
+           late_library_is_stub(other_symbol);
 }
 
 /* dlsym(3) ignores symbol versions. So if the program links OpenSSL 1.1 as well, it may find a
- * function there, although libcurl does not. The second function of each pair is new in 3.0.
- * None of them is used as a callback: a function whose address a program without PIE takes seems to
- * be in that program. */
+ * function there, although libcurl does not. The second function of each pair is new in 3.0. */
 static bool is_one_openssl(void *scope)
 {
     return are_in_one_file(scope, "OpenSSL_version_num", "OPENSSL_version_major") &&
