@@ -15,7 +15,7 @@ ddblock_status dynamodb_fault_doubt(int http_status, const struct dynamodb_reply
 /* True if the condition of a write did not hold. */
 bool dynamodb_fault_is_failed_condition(const struct dynamodb_reply *reply);
 
-/* True if a wrong clock on this machine may have caused the error: the time is part of the
+/* True if a wrong clock on this host may have caused the error: the time is part of the
  * signature. */
 bool dynamodb_fault_may_be_clock(const struct dynamodb_reply *reply);
 
@@ -31,7 +31,7 @@ bool dynamodb_fault_is_signature(const char *code);
  * succeed once the key can be used again. */
 bool dynamodb_fault_is_unusable_kms_key(const struct dynamodb_reply *reply);
 
-/* True if a write collided with a transaction on the same item. */
+/* True if a write conflicted with a transaction on the same item. */
 bool dynamodb_fault_is_conflict(const struct dynamodb_reply *reply);
 
 #endif

@@ -6,6 +6,7 @@
 #include "store/dynamodb/advice.h"
 #include "store/store.h"
 
+/* What the reader of a reply must know about its request, and what it finds besides the outcome. */
 struct dynamodb_reading {
     enum request_kind kind;
     struct page *page;               /* the page to fill, for REQUEST_LIST */
@@ -13,7 +14,7 @@ struct dynamodb_reading {
     int64_t first;                   /* if the request creates the item, its token is first + 1 */
     bool clock_corrected;     /* our clock was found to be wrong after the request was signed */
     bool credentials_refused; /* set by the reply: AWS refuses the credentials */
-    bool conflicted;          /* set by the reply: the write collided with a transaction */
+    bool conflicted;          /* set by the reply: the write conflicted with a transaction */
     /* set by the reply: the request may have failed because of an optional attribute */
     bool attribute_refused;
 };

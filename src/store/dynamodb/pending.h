@@ -11,7 +11,7 @@ struct pending_request {
     /* If not DDBLOCK_OK, the request has failed, and a DescribeTable is under way. */
     ddblock_status status_to_explain;
     /* The request was denied, and is now sent without its optional attributes. */
-    bool was_refused;
+    bool was_denied;
     /* It is parked until refused credentials have been replaced. */
     bool awaits_credentials;
     uint64_t generation; /* of the credentials that signed it */

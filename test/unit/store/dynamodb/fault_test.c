@@ -169,7 +169,7 @@ TEST(keys_from_nowhere)
     expect(&context, "ExpiredToken", "the keys from nowhere have expired");
 }
 
-TEST(what_may_mend_a_fault)
+TEST(which_faults_a_correction_may_help)
 {
     const struct dynamodb_reply clock = {.code = "RequestExpired"};
     const struct dynamodb_reply keys = {.code = "InvalidClientTokenId"};
