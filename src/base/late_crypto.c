@@ -66,7 +66,7 @@ static bool has_own(void *program, void *handle, const char *name)
 {
     void *symbol = dlsym(program, name);
 
-    return symbol != NULL && symbol != dlsym(handle, name) && !late_library_is_stub(symbol);
+    return symbol != NULL && symbol != dlsym(handle, name);
 }
 
 /* If the dynamic linker has bound the system's libcrypto to an OpenSSL that the program exports, as
@@ -86,8 +86,10 @@ static ddblock_status follow_linker(void *handle, void **ret_preferred, ddblock_
     if (program == NULL || allocator != dlsym(program, "CRYPTO_malloc")) {
         return DDBLOCK_OK;
     }
-    /* OpenSSL 3.0 added the second function, in the same object file as the first. */
-    if (has_own(program, handle, "EVP_MD_CTX_new") && !has_own(program, handle, "EVP_MD_fetch")) {
+    /* OpenSSL 3.0 added the second function, and made the third a macro. Only the third proves an
+     * old library, since a program may export just a part of a new one. */
+    if (has_own(program, handle, "EVP_MD_CTX_new") && !has_own(program, handle, "EVP_MD_fetch") &&
+        has_own(program, handle, "EVP_MD_size")) {
         return status_set(error, DDBLOCK_INVALID,
                           "this program cannot use a table, since it exports functions of "
                           "BoringSSL or an old OpenSSL, which replace those of the system's "

@@ -3,6 +3,7 @@
 
 #include <dlfcn.h>
 #include <link.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -57,21 +58,6 @@ ddblock_status late_library_check_tls(ddblock_error *error)
     return status_set(error, DDBLOCK_INVALID,
                       "a program that is linked with -static cannot use HTTPS: link it without "
                       "that flag, and with libddblock.a if ddblock itself should be static");
-}
-
-/* A stub's symbol has an address, but no section: dladdr1(3), and st_shndx in elf(5). */
-bool late_library_is_stub(const void *symbol)
-{
-#ifdef __GLIBC__
-    void *entry = NULL;
-    Dl_info info;
-
-    return dladdr1(symbol, &info, &entry, RTLD_DL_SYMENT) != 0 && entry != NULL &&
-           ((const ElfW(Sym) *)entry)->st_shndx == SHN_UNDEF;
-#else
-    (void)symbol;
-    return false;
-#endif
 }
 
 static void *look_up(void *preferred, void *handle, const char *name)

@@ -7,7 +7,6 @@
 #define BASE_LATE_LIBRARY_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "ddblock/ddblock.h"
@@ -51,10 +50,6 @@ ddblock_status late_library_load(const struct late_library *library, ddblock_err
 
 /* Returns DDBLOCK_INVALID, with the remedy, if TLS would crash this program. */
 ddblock_status late_library_check_tls(ddblock_error *error);
-
-/* True if this result of dlsym(3) only forwards to a function in another file. A program without
- * PIE has such a stub for each function whose address it takes. Only glibc can tell. */
-bool late_library_is_stub(const void *symbol);
 
 /* Returns the address of a function, and loads the library if necessary. Aborts if the library or
  * the function is missing, as the dynamic linker does at the start of a program. */

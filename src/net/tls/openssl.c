@@ -2,12 +2,11 @@
 #include "net/tls/openssl.h"
 
 #include <dlfcn.h>
+#include <link.h>
 #include <stdio.h>
 #include <string.h>
 
 #include <curl/curl.h>
-
-#include "base/late_library.h"
 
 /* True if this OpenSSL has the version that libcurl reports, such as "OpenSSL/3.0.19"
  * (curl_version_info(3), ssl_version). The last number is not compared, because some builds of
@@ -43,6 +42,22 @@ static bool find(void *scope, const char *name, void *ret_function)
     return symbol != NULL;
 }
 
+/* A program without PIE has a stub for each function whose address it takes, and dlsym(3) finds
+ * that. Its symbol has no section: st_shndx in elf(5). Only glibc has dladdr1(3). */
+static bool is_stub(const void *symbol)
+{
+#ifdef __GLIBC__
+    void *entry = NULL;
+    Dl_info info;
+
+    return dladdr1(symbol, &info, &entry, RTLD_DL_SYMENT) != 0 && entry != NULL &&
+           ((const ElfW(Sym) *)entry)->st_shndx == SHN_UNDEF;
+#else
+    (void)symbol;
+    return false;
+#endif
+}
+
 /* A stub does not tell where its function is, so it counts as a match. */
 static bool are_in_one_file(void *scope, const char *name, const char *other_name)
 {
@@ -54,8 +69,7 @@ static bool are_in_one_file(void *scope, const char *name, const char *other_nam
     if (dladdr(symbol, &one) == 0 || dladdr(other_symbol, &other) == 0) {
         return false;
     }
-    return one.dli_fbase == other.dli_fbase || late_library_is_stub(symbol) ||
-           late_library_is_stub(other_symbol);
+    return one.dli_fbase == other.dli_fbase || is_stub(symbol) || is_stub(other_symbol);
 }
 
 /* dlsym(3) ignores symbol versions. So if the program links OpenSSL 1.1 as well, it may find a
