@@ -281,7 +281,7 @@ ROW(the_fallback_replaces_an_empty_system, .system = "empty", .ca_extra = "other
 ROW(ssl_cert_file_replaces_a_missing_system, .system = "missing",
     .variable = {"SSL_CERT_FILE", "good"})
 
-/* What is not trusted */
+/* Untrusted certificates */
 ROW(an_unknown_authority, .refusal = NOT_IN("other"))
 ROW(an_authority_that_is_not_among_the_extra_ones, .ca_extra = "proxy",
     .refusal = NOT_IN("other and the runtime's extra ones"))

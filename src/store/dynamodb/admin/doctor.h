@@ -6,7 +6,7 @@
 #include "store/dynamodb/options.h"
 #include "store/findings.h"
 
-/* Whose permissions are tested. */
+/* The features whose permissions are tested. */
 enum examine_scope { EXAMINE_LOCKS, EXAMINE_LOCKS_AND_FENCES };
 
 /* Does the work of ddblock_table_examine. */

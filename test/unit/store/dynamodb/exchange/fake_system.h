@@ -1,5 +1,5 @@
 /* fake_system.h - the clocks, random numbers and allocations of the tests in this directory. The
- * clocks stand still unless they are told otherwise, and jitter is the middle of its range. */
+ * clocks move only when they are advanced, and jitter is the middle of its range. */
 #ifndef TEST_UNIT_STORE_DYNAMODB_EXCHANGE_FAKE_SYSTEM_H
 #define TEST_UNIT_STORE_DYNAMODB_EXCHANGE_FAKE_SYSTEM_H
 
