@@ -269,7 +269,8 @@ class Day
         for (const copy of this.copies)
         {
             copy.killAll();
-            copy.proxy.close().closeAllConnections();
+            copy.proxy.close(); /* returns nothing in Debian 12's Node.js */
+            copy.proxy.closeAllConnections();
         }
     }
 }
