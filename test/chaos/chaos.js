@@ -75,14 +75,15 @@ function startResource(file)
     });
 }
 
-/* A new process must have the lock soon after a lease. */
+/* A new process must have the lock soon after the last holder's lease. Its own lease is long: these
+ * processes all start at once, and on a busy machine the proxy then answers seconds late. */
 async function acquireAtLast(run, lock)
 {
     const way = await run.proxy.open("run-last#1");
     const start = run.history.now();
     const wait_ms = run.lease_ms + FINAL_MS_MAX;
     const child = spawn(run.programs.ddblock, ["run", "--table", run.table.name, "--quiet",
-        "--lease", `${run.lease_ms}ms`, "--wait", `${wait_ms}ms`, lock, "--", "true"], {
+        "--lease", `${wait_ms}ms`, "--wait", `${wait_ms}ms`, lock, "--", "true"], {
         stdio: ["ignore", "ignore", run.log],
         env: { ...process.env, AWS_ENDPOINT_URL_DYNAMODB: `http://127.0.0.1:${way.port}` }
     });

@@ -133,7 +133,7 @@ run_is_reported() {
 @test "signals during the release change nothing" {
     local signal
     for signal in INT TERM HUP QUIT USR1 USR2; do
-        proxy on UpdateItem 2 swallow-reply
+        proxy on UpdateItem 1 swallow-reply match SET leaseDurationMs = :released
         start_ddblock --lease 2s "$LOCK" -- sh -c 'exit 3'
         wait_until faults_are 1
         kill -"$signal" "$pid"
