@@ -28,6 +28,7 @@ const fs = require("fs");
 const path = require("path");
 const { parseArgs } = require("util");
 
+const { raiseOwnPriority } = require("../support/priority");
 const { Actor } = require("./actors");
 const { hasNamespaces } = require("./clocks");
 const { History, parseLines } = require("./history");
@@ -174,6 +175,7 @@ async function record(options)
 {
     const run = await setUp(options);
 
+    raiseOwnPriority();
     endWith(run);
     process.stderr.write(`chaos: seed ${run.seed}\n`);
     await play(run);

@@ -22,8 +22,8 @@ const NO_BEATS = { leaseMs: 7000, heartbeatMs: 0, holdMs: 1600 };
 const NOISE_MS = 4000;
 const FOLLOW_MS_MAX = 60000; /* a row takes less */
 
-/* Through the relay, each request is also signed and encrypted, and other suites share the machine. */
-const AT_ONCE = process.env.DDBLOCK_TEST_EMULATOR === "relay" ? 8 : 20;
+/* This process runs the npm package's side of each row. Beside other suites, it cannot keep up with more. */
+const AT_ONCE = 8;
 
 const KEYS = {
     S: [{ S: "lock" }],
