@@ -47,6 +47,11 @@ NEW_PARTS = (
     "package.json",
     "test/npm/node_modules",
 )
+# What an old suite needs on a system that it did not foresee. This one assumes that Node.js ignores
+# the system's CA file. Debian's Node.js reads that, so it gets an empty one: openssl-env(7).
+VARIABLES: dict[str, list[str]] = {
+    "bindings/node/test/set-ups.test.js": ["SSL_CERT_FILE=/dev/null"],
+}
 
 Outcome = Literal["passed", "failed", "skipped"]
 
@@ -159,7 +164,7 @@ def run_suite(file: str) -> tuple[int, list[Case]]:
         venv = ROOT / "build/venv" / ("frameworks" if "/frameworks/" in file else "test")
         status, _ = run(venv / "bin/pytest", "-ra", "--junitxml=report.xml", "-k", WORD, file)
         return status, junit_cases(Path("report.xml"))
-    status, output = run(SUPPORT / "run_suite.sh", file)
+    status, output = run("env", *VARIABLES.get(file, []), SUPPORT / "run_suite.sh", file)
     return status, tap_cases(output)
 
 
