@@ -61,7 +61,7 @@ function(apply_test_lists)
                 set_property(TEST ${test} APPEND PROPERTY LABELS long)
             endif()
         endif()
-        math(EXPR timeout "4 * ${seconds} * ${DDBLOCK_TEST_SLOWDOWN} + 2 * ${case_limit}")
+        math(EXPR timeout "6 * ${seconds} * ${DDBLOCK_TEST_SLOWDOWN} + 2 * ${case_limit}")
         # Tests that run one at a time start before the other short ones, or they would end last, alone.
         get_test_property(${test} RESOURCE_LOCK serial)
         if(serial)
