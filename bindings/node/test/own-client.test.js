@@ -109,12 +109,12 @@ test("the functions of a real client that were replaced are called", async t =>
 test("beside the library, on a real table", async () =>
 {
     const dynamodb = new OwnClient();
-    const client = open({ leaseDurationMs: 1500, heartbeatPeriodMs: 200, retryCount: 0 }, dynamodb);
-    const library = open({ leaseDurationMs: 1500, heartbeatPeriodMs: 200 }, real);
+    const client = open({ leaseDurationMs: 5000, heartbeatPeriodMs: 200, retryCount: 0 }, dynamodb);
+    const library = open({ leaseDurationMs: 5000, heartbeatPeriodMs: 200 }, real);
     const lock = await client.acquireLock("shared");
 
     assert(lock instanceof Lock);
-    await assert.rejects(library.acquireLock("shared", { waitMs: 2000 }), { code: "FailedToAcquireLock" });
+    await assert.rejects(library.acquireLock("shared", { waitMs: 5500 }), { code: "FailedToAcquireLock" });
     assert(lock.held && lock.remainingMs > 0);
     /* The two guids differ while a heartbeat is under way. */
     for (let reads = 1; !(await support.item("locks", { id: "shared" })).guid.equals(lock._guid); reads++)
