@@ -88,6 +88,12 @@ torture_once() {
     fi
 }
 
+# run_untroubled LOCK PLACE…: lets a lock file have its checkpoint. Each run reads the whole log, so while every
+# checkpoint fails, the log and the number of calls grow as fast as k does, and k never reaches the last call.
+run_untroubled() {
+    [ "$2" != --file ] || "$DDBLOCK" run "${@:2}" --lease 30s --wait 60s "$1" -- true 3>&-
+}
+
 # torture_all DIR CALL ERROR PLACE…: all k of one failure, once and eight times in a row.
 torture_all() {
     local dir=$1 call=$2 error=$3 count k
@@ -95,7 +101,7 @@ torture_all() {
     mkdir -p "$dir"
     for count in 1 8; do
         k=1
-        while torture_once "$dir" "$call" "$k" "$count" "$error" "$@"; do
+        while torture_once "$dir" "$call" "$k" "$count" "$error" "$@" && run_untroubled "$call $error" "$@"; do
             [ -e "$dir/mark" ] || continue 2
             echo x >>"$BATS_TEST_TMPDIR/struck"
             if [ "${DDBLOCK_TORTURE:-}" = full ]; then k=$((k + 1)); else k=$((k + k / 2 + 1)); fi
