@@ -4,6 +4,7 @@
 "use strict";
 
 const assert = require("assert");
+const { execFileSync } = require("child_process");
 const crypto = require("crypto");
 const { once } = require("events");
 const fs = require("fs");
@@ -12,6 +13,7 @@ const os = require("os");
 const path = require("path");
 const { describe, test } = require("node:test");
 const { setTimeout } = require("timers/promises");
+const tls = require("tls");
 
 const { Actor } = require("../languages/actor");
 const { BUILD, DDBLOCK, ROOT, start, wallClockAhead } = require("../support/tool");
@@ -125,6 +127,29 @@ function deleteItem(table)
         "-d", body, `${ENDPOINT}/`]).ended.then(({ output }) => output);
 }
 
+/* Starts a TLS front for the emulator, with a self-signed certificate. Returns its endpoint and that certificate's file. */
+async function startPrivateFront(t)
+{
+    const directory = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-"));
+    const caFile = path.join(directory, "ca.pem");
+
+    t.after(() => fs.rmSync(directory, { recursive: true }));
+    execFileSync("openssl", wordsOf("req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=front " +
+        "-addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out ca.pem"), { cwd: directory, stdio: "ignore" });
+    const options = { key: fs.readFileSync(path.join(directory, "key.pem")), cert: fs.readFileSync(caFile) };
+    const server = tls.createServer(options, socket =>
+    {
+        const emulator = net.connect(new URL(ENDPOINT).port, "127.0.0.1");
+
+        t.after(() => emulator.destroy());
+        socket.on("error", () => emulator.destroy()).pipe(emulator.on("error", () => socket.destroy())).pipe(socket);
+    }).listen(0, "127.0.0.1");
+
+    t.after(() => server.close());
+    await once(server, "listening");
+    return { endpoint: `https://127.0.0.1:${server.address().port}`, caFile };
+}
+
 /* Each returns what was printed. Its key is a part of the message. */
 const TROUBLES = {
     async "cannot reach"(table)
@@ -136,6 +161,14 @@ const TROUBLES = {
 
         await once(server.close(), "close");
         return table.says("run --no-wait job -- true", { AWS_ENDPOINT_URL_DYNAMODB: closed });
+    },
+    async "certificate problem"(table, t)
+    {
+        const { endpoint, caFile } = await startPrivateFront(t);
+        const saysWith = variables => table.says("run --no-wait job -- echo ran", { AWS_ENDPOINT_URL_DYNAMODB: endpoint, ...variables });
+
+        assert.match(await saysWith({ AWS_CA_BUNDLE: caFile }), /^ran$/m);
+        return saysWith({ SSL_CERT_FILE: caFile });
     },
     async "the lease ended"(table)
     {
