@@ -13,7 +13,6 @@ const os = require("os");
 const path = require("path");
 const { describe, test } = require("node:test");
 const { setTimeout } = require("timers/promises");
-const tls = require("tls");
 
 const { Actor } = require("../languages/actor");
 const { BUILD, DDBLOCK, ROOT, start, wallClockAhead } = require("../support/tool");
@@ -135,19 +134,12 @@ async function startPrivateFront(t)
 
     t.after(() => fs.rmSync(directory, { recursive: true }));
     execFileSync("openssl", wordsOf("req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=front " +
-        "-addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out ca.pem"), { cwd: directory, stdio: "ignore" });
-    const options = { key: fs.readFileSync(path.join(directory, "key.pem")), cert: fs.readFileSync(caFile) };
-    const server = tls.createServer(options, socket =>
-    {
-        const emulator = net.connect(new URL(ENDPOINT).port, "127.0.0.1");
+        "-addext subjectAltName=IP:127.0.0.1 -keyout ca.pem -out ca.pem"), { cwd: directory, stdio: "ignore" });
+    const keys = JSON.stringify({ test: { secret: "test" } });
+    const front = start(process.execPath, [path.join(ROOT, "test/support/signature-front.js"), ENDPOINT, keys, caFile], { stdio: "pipe" });
 
-        t.after(() => emulator.destroy());
-        socket.on("error", () => emulator.destroy()).pipe(emulator.on("error", () => socket.destroy())).pipe(socket);
-    }).listen(0, "127.0.0.1");
-
-    t.after(() => server.close());
-    await once(server, "listening");
-    return { endpoint: `https://127.0.0.1:${server.address().port}`, caFile };
+    t.after(() => front.kill());
+    return { endpoint: `https://127.0.0.1:${Number(await once(front.stdout, "data"))}`, caFile };
 }
 
 /* Each returns what was printed. Its key is a part of the message. */
@@ -165,10 +157,10 @@ const TROUBLES = {
     async "certificate problem"(table, t)
     {
         const { endpoint, caFile } = await startPrivateFront(t);
-        const saysWith = variables => table.says("run --no-wait job -- echo ran", { AWS_ENDPOINT_URL_DYNAMODB: endpoint, ...variables });
+        const create = variables => table.says(`table create ${table.name}-tls`, { AWS_ENDPOINT_URL_DYNAMODB: endpoint, ...variables });
 
-        assert.match(await saysWith({ AWS_CA_BUNDLE: caFile }), /^ran$/m);
-        return saysWith({ SSL_CERT_FILE: caFile });
+        assert.match(await create({ AWS_CA_BUNDLE: caFile }), /is active$/m);
+        return create({ SSL_CERT_FILE: caFile });
     },
     async "the lease ended"(table)
     {
