@@ -18,17 +18,21 @@ const COMMON_MEMBERS = {
     TableName: textOf,
     ConditionExpression: textOf,
     ExpressionAttributeNames: (names, path) => recordOf(names, path, textOf),
-    ExpressionAttributeValues: attributesOf,
+    ExpressionAttributeValues: valuesOf,
     ReturnValuesOnConditionCheckFailure: textOf
 };
 
 /* The members of each action, with their converters (API reference, TransactWriteItem). */
 const ACTIONS = {
-    ConditionCheck: { Key: attributesOf, ...COMMON_MEMBERS },
-    Delete: { Key: attributesOf, ...COMMON_MEMBERS },
-    Put: { Item: attributesOf, ...COMMON_MEMBERS },
-    Update: { Key: attributesOf, UpdateExpression: textOf, ...COMMON_MEMBERS }
+    ConditionCheck: { Key: valuesOf, ...COMMON_MEMBERS },
+    Delete: { Key: valuesOf, ...COMMON_MEMBERS },
+    Put: { Item: valuesOf, ...COMMON_MEMBERS },
+    Update: { Key: valuesOf, UpdateExpression: textOf, ...COMMON_MEMBERS }
 };
+
+/* DynamoDB-Toolbox adds the first of these to an item, and OneTable the others to an action. None affects what is
+ * written, and the SDK drops them too. */
+const IGNORED = ["ToolboxItem", "ReturnValues", "ReturnConsumedCapacity", "ReturnItemCollectionMetrics"];
 
 /** False for objects such as a Map or a Date, which would look empty.
  * @param {unknown} value */
@@ -85,7 +89,7 @@ function scalarOf(type, value, path)
         return Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("base64");
     }
     throw errorOf("INVALID", `${path} must be a typed value, such as { S: "text" }, { N: "1" } or { B: buffer }; ` +
-        "marshall() of @aws-sdk/util-dynamodb converts an object with plain values");
+        "for plain values, pass marshall() of @aws-sdk/util-dynamodb as an option: commit(lock, items, { marshall })");
 }
 
 /** @type {(typed: any, path: string, depth: number) => object} */
@@ -120,11 +124,41 @@ function attributesOf(attributes, path, depth = 0)
     return recordOf(attributes, path, (typed, inner) => attributeOf(typed, inner, depth));
 }
 
-/** A condition must never be dropped. So unknown members are refused, and known ones are read even if they are inherited.
- * @type {(members: object, path: string, converters: object) => object} */
-function membersOf(members, path, converters)
+/** Converts an Item, a Key or ExpressionAttributeValues, whose values are plain if the program has passed marshall.
+ * @type {(values: unknown, path: string, marshall?: Function) => object} */
+function valuesOf(values, path, marshall)
 {
-    const unknown = namesIn(members).find(name => !Object.hasOwn(converters, name));
+    if (marshall === undefined)
+    {
+        return attributesOf(values, path);
+    }
+    /* Unlike marshall, a DocumentClient takes an instance of any class here, and skips its undefined members. */
+    const plain = recordOf(values, path, value => value);
+
+    try
+    {
+        /* With convertTopLevelContainer, marshall returns { M: attributes }. A DocumentClient sets that option in the
+         * program's own marshallOptions at its first request (DynamoDBDocumentClientCommand in @aws-sdk/lib-dynamodb). */
+        return attributesOf(marshall({}).M === undefined ? marshall(plain) : marshall(plain).M, path);
+    }
+    catch (cause)
+    {
+        throw Object.assign(errorOf("INVALID", `marshall cannot convert ${path}: see this error's cause. ` +
+            "To give it options, pass { marshall: item => marshall(item, marshallOptions) }"), { cause });
+    }
+}
+
+/** @param {object} record */
+function membersIn(record)
+{
+    return namesIn(record).filter(name => !IGNORED.includes(name));
+}
+
+/** A condition must never be dropped. So unknown members are refused, and known ones are read even if they are inherited.
+ * @type {(members: object, path: string, converters: object, marshall?: Function) => object} */
+function membersOf(members, path, converters, marshall)
+{
+    const unknown = membersIn(members).find(name => !Object.hasOwn(converters, name));
 
     if (unknown !== undefined)
     {
@@ -132,30 +166,32 @@ function membersOf(members, path, converters)
             `The members are ${Object.keys(converters).join(", ")}`);
     }
     return mapValues(converters, (convert, name) =>
-        (members[name] === undefined ? undefined : convert(members[name], `${path}.${name}`)));
+        (members[name] === undefined ? undefined : convert(members[name], `${path}.${name}`, marshall)));
 }
 
-/** @type {(item: any, path: string) => object} */
-function itemOf(item, path)
+/** @type {(item: any, path: string, marshall?: Function) => object} */
+function itemOf(item, path, marshall)
 {
-    const action = onlyName(item);
+    const names = isRecord(item) ? membersIn(item) : [];
+    const [action] = names;
 
-    if (!Object.hasOwn(ACTIONS, action) || !isRecord(item[action]))
+    if (names.length !== 1 || !Object.hasOwn(ACTIONS, action) || !isRecord(item[action]))
     {
-        throw errorOf("INVALID", `${path} must have exactly one of ${Object.keys(ACTIONS).join(", ")}, as in { Put: { ... } }`);
+        throw errorOf("INVALID", `${path} must have exactly one of ${Object.keys(ACTIONS).join(", ")}, as in { Put: { ... } }` +
+            (names.length > 1 ? `, and nothing else, but it has ${names.join(", ")}` : ""));
     }
-    return { [action]: membersOf(item[action], `${path}.${action}`, ACTIONS[action]) };
+    return { [action]: membersOf(item[action], `${path}.${action}`, ACTIONS[action], marshall) };
 }
 
 /** Returns the JSON of a request for TransactWriteItems.
- * @param {unknown} items */
-function requestOf(items)
+ * @type {(items: unknown, marshall?: Function) => string} */
+function requestOf(items, marshall)
 {
     if (!Array.isArray(items) || items.length === 0)
     {
         throw errorOf("INVALID", "commit takes the array of TransactItems, with at least one item");
     }
-    return JSON.stringify({ TransactItems: Array.from(items, (item, i) => itemOf(item, `items[${i}]`)) });
+    return JSON.stringify({ TransactItems: Array.from(items, (item, i) => itemOf(item, `items[${i}]`, marshall)) });
 }
 
 /** An attribute may be called B or BS too, but then its value is a record.
@@ -176,4 +212,15 @@ function reasonsOf(reply)
     return JSON.parse(reply, reviveBinary).CancellationReasons ?? [];
 }
 
-module.exports = { isRecord, reasonsOf, requestOf };
+/** Returns DynamoDB's JSON for what an SDK has read.
+ * @param {object} reply */
+function jsonOf(reply)
+{
+    /* The value that a replacer gets has already been through a Buffer's toJSON. */
+    return JSON.stringify(reply, function(name, value)
+    {
+        return ArrayBuffer.isView(this[name]) ? scalarOf("B", this[name], name) : value;
+    });
+}
+
+module.exports = { isRecord, jsonOf, reasonsOf, requestOf, reviveBinary };
