@@ -17,9 +17,6 @@ foreach(file ${files})
              ${CMAKE_CURRENT_SOURCE_DIR}/run_file.sh ${build} ${packages}/${file})
     set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77
         ENVIRONMENT "DDBLOCK=${build}/cli/ddblock")
-    if(name MATCHES "_races$")
-        set_tests_properties(${name} PROPERTIES LABELS threads)
-    endif()
 endforeach()
 
 # Those handshakes also time out beside other tests.
