@@ -47,8 +47,6 @@ if(DDBLOCK_TESTS)
     add_executable(shards_recording ${PROJECT_SOURCE_DIR}/test/shards/recording_work.c)
     target_include_directories(shards_recording PRIVATE shards)
     target_link_libraries(shards_recording PRIVATE example_shards_objects)
-    target_sources(shards_plan_test PRIVATE shards/plan.c)
-    target_include_directories(shards_plan_test PRIVATE shards)
 endif()
 
 # The same job in several event loops, each built if the loop's library is installed.
@@ -64,10 +62,7 @@ function(add_loop name)
     add_executable(example_${name} ${sources})
     target_link_libraries(example_${name} PRIVATE ddblock_static ${ARGN})
     if(DDBLOCK_TESTS)
-        new_test(example_${name} ${PROJECT_SOURCE_DIR}/test/support/keep_files.sh
-                 ${PROJECT_SOURCE_DIR}/test/support/run_suite.sh ${PROJECT_SOURCE_DIR}/test/docs/loops.bats)
-        set_tests_properties(example_${name} PROPERTIES
-            ENVIRONMENT "EXAMPLE=$<TARGET_FILE:example_${name}>;DDBLOCK=$<TARGET_FILE:ddblock_cli>")
+        new_suite(example_${name} ${PROJECT_SOURCE_DIR}/test/docs/loops.bats EXAMPLE=$<TARGET_FILE:example_${name}>)
     endif()
 endfunction()
 add_loop(poll)
@@ -86,5 +81,3 @@ endif()
 if(SYSTEMD_FOUND)
     add_loop(sd_event PkgConfig::SYSTEMD)
 endif()
-
-apply_test_lists()

@@ -1,11 +1,22 @@
-# A test for each test file of the packages: node/test/set-ups.test.js is bindings_node_set_ups, and
-# python/test/frameworks/test_forks.py is bindings_python_frameworks_forks.
+add_suites()
+
+if(CMAKE_CXX_COMPILER)
+    foreach(test hpp_test hpp_errors_test hpp_release_test hpp_request_test)
+        add_executable(bindings_${test} ${test}.cpp)
+        target_compile_options(bindings_${test} PRIVATE -Werror)
+        target_link_libraries(bindings_${test} PRIVATE ddblock_static)
+        new_test(bindings_${test} bindings_${test})
+    endforeach()
+    wrap(bindings_hpp_request_test ddblock_client_request ddblock_commit_all ddblock_lock_commit ddblock_reply_free)
+    wrap(bindings_hpp_release_test ddblock_release_within)
+endif()
+
+# A test for each test file of the packages.
 set(packages ${PROJECT_SOURCE_DIR}/bindings)
-file(GLOB files CONFIGURE_DEPENDS RELATIVE ${packages} ${packages}/node/test/*.test.js
+file(GLOB files CONFIGURE_DEPENDS ${packages}/node/test/*.test.js
      ${packages}/python/test/test_*.py ${packages}/python/test/frameworks/test_*.py)
 foreach(file ${files})
-    string(REGEX REPLACE "test[/_]|\\.test\\.js$|\\.py$" "" name ${file})
-    string(MAKE_C_IDENTIFIER bindings_${name} name)
+    test_name(${file} name)
 
     # Of Python's tests, only the races have sanitizers. With them, the hundred TLS handshakes of the set-ups time out.
     set(build ${PROJECT_BINARY_DIR})
@@ -14,11 +25,10 @@ foreach(file ${files})
     endif()
 
     new_test(${name} ${PROJECT_SOURCE_DIR}/test/support/keep_files.sh
-             ${CMAKE_CURRENT_SOURCE_DIR}/run_file.sh ${build} ${packages}/${file})
+             ${CMAKE_CURRENT_SOURCE_DIR}/run_file.sh ${build} ${file})
     set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77
         ENVIRONMENT "DDBLOCK=${build}/cli/ddblock")
 endforeach()
 
 # Those handshakes also time out beside other tests.
 set_tests_properties(bindings_node_set_ups PROPERTIES RUN_SERIAL ON)
-apply_test_lists()

@@ -16,4 +16,5 @@ new_test(exchange_mutants ${CMAKE_CURRENT_SOURCE_DIR}/mutants.sh ${programs})
 # For holders_test.js.
 add_executable(exchange_holder holder.c)
 target_link_libraries(exchange_holder PRIVATE ddblock_static PkgConfig::JANSSON)
-apply_test_lists()
+
+add_suites()

@@ -1,0 +1,2 @@
+add_c_tests(LABEL offline)
+add_suites()

@@ -1,0 +1,5 @@
+add_suites()
+
+# The random jobs of job_trees.bats. They fork too often for a sanitizer.
+add_executable(job_tree job_tree.c)
+without_sanitizers(job_tree)

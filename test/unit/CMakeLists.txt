@@ -1,0 +1,31 @@
+add_c_tests(LABEL offline)
+set_property(TEST unit_cli_schedule_cronsim_test PROPERTY LABELS "") # it needs a Python package
+list(FILTER c_tests INCLUDE REGEX "^unit_cli_")
+link_with_tool(${c_tests})
+
+wrap(unit_aws_session_test clock_gettime)
+wrap(unit_base_turnstile_test pthread_cond_timedwait)
+wrap(unit_cli_metrics_test fsync)
+wrap(unit_cli_replaced_file_test flock)
+wrap(unit_cli_replaced_lock_test acquisition_release_start ddblock_acquire_start ddblock_break
+     ddblock_raise_token ddblock_show group_start_for_tool held_lock_release_exported question_ask)
+wrap(unit_cli_state_file_test mkdir)
+wrap(unit_net_curl_crowd_test poll)
+wrap(unit_net_curl_names_test thread_start)
+wrap(unit_net_curl_pacing_test clock_now)
+wrap(unit_store_dynamodb_exchange_waits_test call_wait turnstile_enter)
+wrap(unit_store_dynamodb_page_test malloc)
+wrap(unit_wire_allocations_test malloc calloc realloc strdup)
+wrap(unit_wire_dynamodb_body_test malloc)
+foreach(test attempts operations readers several_locks waits)
+    wrap(unit_store_dynamodb_exchange_${test}_test
+         clock_now clock_wall_ms random_fill http_curl_open malloc calloc realloc strdup)
+endforeach()
+
+foreach(check includes symbols headers)
+    new_test(layering_${check}
+             ${CMAKE_CURRENT_SOURCE_DIR}/layering.sh ${check} ${PROJECT_SOURCE_DIR})
+endforeach()
+new_test(layering_exports
+         ${CMAKE_CURRENT_SOURCE_DIR}/layering.sh exports $<TARGET_FILE:ddblock>)
+set_tests_properties(layering_exports PROPERTIES LABELS offline)
