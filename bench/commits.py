@@ -1,5 +1,6 @@
-"""The commit of writes.c from Python: commits.py ENDPOINT commit|commit_async|boto3 COUNT
+"""The commit of writes.c from Python: commits.py ENDPOINT WAY COUNT
 
+The ways commit, commit_async and boto3 take typed values; plain and resource take plain ones.
 Prints the CPU time of one commit in microseconds, with all threads, on an open connection.
 """
 
@@ -11,45 +12,65 @@ from typing import Any
 
 import ddblock
 
+Sender = Callable[[Any], Awaitable[None]]
+PLAIN_WAYS = ("plain", "resource")
 
-def update(pages: int, token: int) -> dict[str, Any]:
+
+def update(pages: int, token: int, plain: bool) -> dict[str, Any]:
     return {
         "Update": {
             "TableName": "reports",
-            "Key": {"id": {"S": "today"}},
+            "Key": {"id": "today" if plain else {"S": "today"}},
             "UpdateExpression": "SET pages = :pages, lastToken = :token",
             "ConditionExpression": "attribute_not_exists(lastToken) OR lastToken <= :token",
-            "ExpressionAttributeValues": {":pages": {"N": str(pages)}, ":token": {"N": str(token)}},
+            "ExpressionAttributeValues": {
+                ":pages": pages if plain else {"N": str(pages)},
+                ":token": token if plain else {"N": str(token)},
+            },
         }
     }
 
 
-def sender(endpoint: str, way: str, held: ddblock.Held) -> Callable[[Any], Awaitable[None]]:
-    """Returns a function that commits items in that way. All are awaited, to share one loop."""
-    if way == "boto3":
-        import boto3
+def boto3_sender(endpoint: str, plain: bool, held: ddblock.Held) -> Sender:
+    import boto3
+    from boto3.dynamodb.types import TypeDeserializer
 
-        dynamodb = boto3.client("dynamodb", endpoint_url=endpoint, region_name="us-east-1")
-        fence = held.fence()
+    session = boto3.Session(region_name="us-east-1")
+    fence: Any = held.fence()
+    if plain:
+        dynamodb = session.resource("dynamodb", endpoint_url=endpoint).meta.client
+        check = fence["ConditionCheck"]
+        for member in ("Key", "ExpressionAttributeValues"):
+            check[member] = TypeDeserializer().deserialize({"M": check[member]})
+    else:
+        dynamodb = session.client("dynamodb", endpoint_url=endpoint)
 
-    async def with_boto3(items: Any) -> None:
+    async def send(items: Any) -> None:
         dynamodb.transact_write_items(TransactItems=[*items, fence])
 
-    async def blocking(items: Any) -> None:
-        held.commit(items)
+    return send
 
-    return {"commit": blocking, "commit_async": held.commit_async, "boto3": with_boto3}[way]
+
+def sender(endpoint: str, way: str, held: ddblock.Held) -> Sender:
+    """Returns a function that commits items in that way. All are awaited, to share one loop."""
+    if way in ("boto3", "resource"):
+        return boto3_sender(endpoint, way in PLAIN_WAYS, held)
+
+    async def blocking(items: Any) -> None:
+        held.commit(items, plain=way in PLAIN_WAYS)
+
+    return held.commit_async if way == "commit_async" else blocking
 
 
 async def main(endpoint: str, way: str, count: int) -> None:
     async with ddblock.dynamodb("locks", endpoint=endpoint).lock("lock", timeout=60) as held:
         send = sender(endpoint, way, held)
-        token = held.token
+        token, plain = held.token, way in PLAIN_WAYS
         for pages in range(count // 5):  # to connect, and to fill the caches
-            await send([update(pages, token)])
+            await send([update(pages, token, plain)])
         began = time.process_time()
         for pages in range(count):
-            await send([update(pages, token)])
+            await send([update(pages, token, plain)])
         print(f"{(time.process_time() - began) / count * 1e6:.1f}")
 
 

@@ -137,13 +137,13 @@ processor() {
     echo "$(nproc) cores ($(LC_ALL=C lscpu | sed -n 's/^Model name: *//p'))"
 }
 
-# The key exchange is set by the system's openssl.cnf, and decides much of the cost of a handshake.
+# The key exchange depends on the version of OpenSSL, and decides much of the cost of a handshake.
 conditions() {
     local exchange
     standin_open 0
     exchange=$(openssl s_client -brief -connect "${endpoint#https://}" </dev/null 2>&1 | grep -Eoi -m 1 'X25519\w*|secp\w+|prime256v1')
     standin_close
-    printf 'ddblock %s was measured on %s with %s, libcurl %s and OpenSSL %s. That system is configured to use the key exchange %s.\n' \
+    printf 'ddblock %s was measured on %s with %s, libcurl %s and OpenSSL %s, whose default key exchange is %s.\n' \
         "$VERSION" "$(processor)" "$(sed -n 's/^PRETTY_NAME="\(.*\)"/\1/p' /etc/os-release)" \
         "$(pkg-config --modversion libcurl)" "$(pkg-config --modversion libssl)" "$exchange"
 }

@@ -4,24 +4,30 @@
 PYTHON_WITH_BOTO3=build/venv/test/bin/python
 SDK_3=./bindings/node/test/node_modules/@aws-sdk/client-dynamodb
 
+# with_package PACKAGE COMMAND…: chooses the package of bench/node/peer.js. NODE_EXTRA_CA_CERTS makes Node.js 20 parse all its
+# roots when it starts. dynamodb-lock-client needs those anyway, but our package reads AWS_CA_BUNDLE instead.
+with_package() (
+    [ "$1" = npm ] || unset NODE_EXTRA_CA_CERTS
+    BENCH_PACKAGE=$1 "${@:2}"
+)
+
 measure_packages() {
     local way many
     many=$(count 1000 5)
     standin_open 0
-    for way in commit commit_async boto3; do
-        PYTHONPATH=build/release/bindings/python \
-            figures "packages-python-$way" "$PYTHON_WITH_BOTO3" bench/commits.py "$endpoint" "$way" "$many"
+    for way in commit commit_async boto3 plain resource; do
+        figures "packages-python-$way" "$PYTHON_WITH_BOTO3" bench/commits.py "$endpoint" "$way" "$many"
     done
-    for way in commit sdk; do
+    for way in commit sdk plain document; do
         figures "packages-node-$way" node bench/node/commits.js "$endpoint" "$way" "$many"
     done
     standin_close
     for way in ddblock npm; do
-        BENCH_PACKAGE=$way figures "packages-cycle-$way" work npm cycles "$many" 0
+        figures "packages-cycle-$way" with_package "$way" work npm cycles "$many" 0
     done
     for way in ddblock drop-in npm; do
         standin_open 0
-        BENCH_PACKAGE=$way figures "packages-start-$way" start_cost npm
+        figures "packages-start-$way" with_package "$way" start_cost npm
         standin_close
     done
 }
@@ -52,7 +58,9 @@ section_packages() {
     header 'CPU time' ddblock 'compared with' 'its time' ratio
     row_of_packages 'Python: `commit`' python-commit "$boto3" python-boto3 1 µs
     row_of_packages 'Python: `commit_async`' python-commit_async "$boto3" python-boto3 1 µs
+    row_of_packages 'Python: `commit` with `plain=True`' python-plain '`boto3.resource`' python-resource 1 µs
     row_of_packages 'Node.js: `commit`' node-commit "$sdk" node-sdk 1 µs
+    row_of_packages 'Node.js: `commit` with `marshall`' node-plain '`DynamoDBDocumentClient`' node-document 1 µs
     row_of_packages 'Node.js: acquiring and releasing' cycle-ddblock "$npm" cycle-npm 1 µs
     row_of_packages 'Node.js: a process that takes one lock' start-ddblock "$npm" start-npm 2 ms
     row_of_packages '… if it still loads SDK 2' start-drop-in "$npm" start-npm 2 ms

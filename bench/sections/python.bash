@@ -1,12 +1,29 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154
 # python.bash - the CPU time of the Python package beside python_dynamodb_lock.
 
-# PYTHONDONTWRITEBYTECODE would make each start compile the modules.
+# row_of_python TITLE NAME COLUMN UNIT
+row_of_python() {
+    local ours=python-$2-ddblock theirs=python-$2-python_dynamodb_lock
+    row "$1" "$(figure "$ours" "$3" "$4")" "$(figure "$theirs" "$3" "$4")" "$(figure "$ours" "$3" '' "$(median "$theirs" "$3")")"
+}
+
 section_python() {
-    if [ ! -e build/venv/bench/installed.txt ] || [ ! -e build/venv/ministack/installed.txt ] || ! has_npm; then
-        skipped 'python_dynamodb_lock or the emulators are not installed'
+    local round who program=(build/venv/bench/bin/python bench/python.py)
+    if [ ! -e build/venv/bench/installed.txt ]; then
+        skipped 'python_dynamodb_lock is not installed'
         return
     fi
-    env -u PYTHONDONTWRITEBYTECODE DDBLOCK_TEST_EMULATOR=ministack PYTHONPATH=build/release/bindings/python \
-        node test/support/emulators.js "$LOGS/bench" build/venv/bench/bin/python bench/python.py
+    keep_awake
+    standin_open 0
+    for ((round = 0; round < $(count 5 1); round++)); do
+        for who in ddblock python_dynamodb_lock; do # The cycles come first, and leave the bytecode for the starts.
+            figures "python-cycle-$who" "${program[@]}" "$endpoint" "$who" "$(count 300 5)"
+            figures "python-start-$who" "$PROGRAMS/run_cost" 1 "${program[@]}" "$endpoint" "$who"
+        done
+    done
+    standin_close
+    let_sleep
+    header 'CPU time' ddblock 'python_dynamodb_lock 0.9.1' ratio
+    row_of_python 'to acquire and release' cycle 1 µs
+    row_of_python 'of a new process that does so once' start 2 ms
 }
