@@ -35,10 +35,12 @@ use_certificate() {
     make_certificate other IP:127.0.0.1 1
     use_certificate good
     run -69 ddblock run --wait 10s lock -- true # reading all that the system trusts takes time
-    [[ $output == *"certificate problem (checked against the CAs in /"*"self-signed certificate"* ]]
+    [[ $output == *"certificate problem (checked against the CAs in /"*"self-signed certificate"*"name its CA in AWS_CA_BUNDLE"* ]]
     AWS_CA_BUNDLE=$BATS_TEST_TMPDIR/other.crt run -69 ddblock run -n lock -- true
-    [[ $output == *"certificate problem (checked against the CAs in $BATS_TEST_TMPDIR/other.crt"* ]]
+    [[ $output == *"certificate problem (checked against the CAs in $BATS_TEST_TMPDIR/other.crt"*"add its CA to that file"* ]]
     [ "$(tell_front verified)" = 0 ]
+    cat "$BATS_TEST_TMPDIR/good.crt" >>"$BATS_TEST_TMPDIR/other.crt"
+    AWS_CA_BUNDLE=$BATS_TEST_TMPDIR/other.crt "$DDBLOCK" table create --endpoint "https://127.0.0.1:$front_port" "$TABLE"
 }
 
 @test "a certificate for another host" {

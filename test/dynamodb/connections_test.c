@@ -35,6 +35,7 @@ struct row {
     enum proxy proxy;
 
     const char *refusal; /* a part of the message; NULL: the request arrives */
+    const char *remedy;  /* another part of it */
     bool no_tunnel;      /* although there is a proxy */
 };
 
@@ -229,6 +230,10 @@ static void expect_outcome(const struct dynamodb_link *link, const void *user)
     }
     if (row->refusal != NULL) {
         assert_contains(reply->message, row->refusal);
+        assert_contains(reply->message, or_else(row->remedy, ""));
+    }
+    if (row->refusal != NULL && row->presented != NULL) { /* its name or its date is wrong */
+        assert_lacks(reply->message, "its CA");
     }
     assert_int_equal(tunnel_count(tunnel) > tunnels_before,
                      row->proxy != NO_PROXY && !row->no_tunnel);
@@ -268,6 +273,9 @@ static void try_row(const struct row *row)
 #define NOT_IN(trusted) "certificate problem (checked against the CAs in " trusted ")"
 #define WRONG_NAME      "subject name matches target"
 #define BAD_PROXY       "(is the proxy in the environment right?): certificate problem"
+#define NAME_A_FILE     "if you trust the server, name its CA in AWS_CA_BUNDLE"
+#define ADD_TO_FILE     "if you trust the server, add its CA to that file"
+#define ADD_TO_SYSTEM   "if you trust the proxy, add its CA to the system's certificates"
 
 /* Where trust comes from */
 ROW(the_system_is_trusted, .system = "good")
@@ -282,13 +290,13 @@ ROW(ssl_cert_file_replaces_a_missing_system, .system = "missing",
     .variable = {"SSL_CERT_FILE", "good"})
 
 /* Untrusted certificates */
-ROW(an_unknown_authority, .refusal = NOT_IN("other"))
+ROW(an_unknown_authority, .refusal = NOT_IN("other"), .remedy = NAME_A_FILE)
 ROW(an_authority_that_is_not_among_the_extra_ones, .ca_extra = "proxy",
     .refusal = NOT_IN("other and the runtime's extra ones"))
 ROW(an_authority_that_is_not_in_the_fallback, .system = "missing", .ca_fallback = "other",
-    .refusal = NOT_IN("the runtime's list"))
+    .refusal = NOT_IN("the runtime's list"), .remedy = NAME_A_FILE)
 ROW(a_ca_file_replaces_all_other_trust, .ca_file = "other", .system = "good", .ca_extra = "good",
-    .ca_fallback = "good", .refusal = NOT_IN("other"))
+    .ca_fallback = "good", .refusal = NOT_IN("other"), .remedy = ADD_TO_FILE)
 ROW(the_fallback_does_not_add_to_the_system, .ca_fallback = "good", .refusal = NOT_IN("other"))
 ROW(ssl_cert_file_does_not_add_to_the_system, .variable = {"SSL_CERT_FILE", "good"},
     .refusal = NOT_IN("other"))
@@ -315,7 +323,8 @@ ROW(a_host_is_exempt_from_the_proxy, .proxy = HTTP_PROXY, .ca_file = "good",
     .variable = {"no_proxy", "a.test,table.test,z.test"}, .no_tunnel = true)
 ROW(only_other_hosts_are_exempt, .proxy = HTTP_PROXY, .ca_file = "good",
     .variable = {"no_proxy", "elsewhere.test"})
-ROW(an_unknown_authority_behind_a_proxy, .proxy = HTTP_PROXY, .refusal = NOT_IN("other"))
+ROW(an_unknown_authority_behind_a_proxy, .proxy = HTTP_PROXY, .refusal = NOT_IN("other"),
+    .remedy = NAME_A_FILE)
 ROW(another_host_behind_a_proxy, .proxy = HTTP_PROXY, .presented = "elsewhere",
     .ca_file = "elsewhere", .refusal = WRONG_NAME)
 
@@ -333,7 +342,9 @@ ROW(a_ca_file_replaces_all_other_trust_behind_a_tls_proxy, .proxy = HTTPS_PROXY,
 ROW(another_host_behind_a_tls_proxy, .proxy = HTTPS_PROXY, .system = "proxy", .presented = "proxy",
     .refusal = WRONG_NAME)
 ROW(a_ca_file_does_not_vouch_for_a_proxy, .proxy = HTTPS_PROXY, .ca_file = "proxy",
-    .refusal = BAD_PROXY, .no_tunnel = true)
+    .refusal = NOT_IN("the system's list"), .remedy = ADD_TO_SYSTEM, .no_tunnel = true)
+ROW(a_proxy_of_an_unknown_authority, .proxy = HTTPS_PROXY, .refusal = BAD_PROXY,
+    .remedy = ADD_TO_SYSTEM, .no_tunnel = true)
 ROW(a_proxy_with_the_certificate_of_another_host, .proxy = MISNAMED_PROXY, .system = "elsewhere",
     .ca_file = "good", .refusal = WRONG_NAME, .no_tunnel = true)
 

@@ -158,7 +158,8 @@ test("over TLS, with a certificate that only caFile has", async () =>
     const client = new FailOpen({ ...OPEN, dynamodb: { ...place, caFile } });
     await (await client.acquireLock("over TLS")).release();
     await client.close();
-    await assert.rejects(new FailOpen({ ...OPEN, dynamodb: place }).acquireLock("over TLS"), { status: "UNAVAILABLE" });
+    await assert.rejects(new FailOpen({ ...OPEN, dynamodb: place }).acquireLock("over TLS"),
+        { status: "UNAVAILABLE", message: /if you trust the server, add its CA to NODE_EXTRA_CA_CERTS/ });
     server.closeAllConnections?.();
     server.close();
     fs.rmSync(dir, { recursive: true });

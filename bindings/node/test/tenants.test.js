@@ -12,8 +12,10 @@ const support = require("./support.js");
 const PRELUDE = `
     const assert = require("assert"), fs = require("fs");
     const { PACKAGE, sleep } = require(process.env.SUPPORT);
-    const { FailClosed } = require(PACKAGE);
+    const { FailClosed, FailOpen, commit } = require(PACKAGE);
     const open = () => new FailClosed({ dynamodb: {}, lockTable: "locks", partitionKey: "id", acquirePeriodMs: 1000 });
+    const openLeased = () => new FailOpen({ dynamodb: {}, lockTable: "locks", partitionKey: "id", leaseDurationMs: 60000 });
+    const write = client => client.withLock("write", lock => commit(lock, [{ Put: { TableName: "rows", Item: { id: { S: "row" } } } }]));
     const many = (length, make) => Array.from({ length }, make);
     const descriptors = () => fs.readdirSync("/proc/self/fd").length;
     const occupy = count => many(count, () => fs.openSync("/dev/null"));
@@ -48,13 +50,13 @@ async function service(t, descriptors, program, statusOf = () => 200)
                 reply.end(stsReply());
                 return;
             }
-            const { Item, Key = Item } = JSON.parse(body);
+            const { TransactItems, Item = TransactItems?.[0].Put.Item, Key = Item } = JSON.parse(body);
             const status = statusOf(Key.id.S);
 
             events.push(Key.id.S);
             if (status !== undefined)
             {
-                reply.writeHead(status).end("{}");
+                reply.writeHead(status).end(JSON.stringify({ Attributes: { fencingToken: { N: "1" } } }));
             }
         });
     }).on("connection", () => events.push("connection")).listen(0, "127.0.0.1");
@@ -134,6 +136,28 @@ test("more clients than fit all work, and leave descriptors to the program", t =
         await serve([client], "a");
         occupy(300).forEach(fd => fs.closeSync(fd));
     }`));
+
+test("clients that begin to commit still leave descriptors to the program", t => service(t, 512, `
+    const clients = many(36, openLeased);
+    await serve(clients, "a", "a");
+    const before = descriptors();
+    for (const client of [...clients, ...clients])
+    {
+        await write(client);
+        assert(descriptors() < before + 80, descriptors() + " are open, after " + before);
+    }`));
+
+test("a commit counts only for its own client, and only until that is disconnected", async t =>
+{
+    const { events } = await service(t, 512, `
+        const clients = many(28, openLeased);
+        for (const client of clients) await write(client);
+        await serve(clients, "cold", "cold");
+        await write(clients[0]);
+        await serve(clients, "warm");`);
+
+    assert.strictEqual(connectionsAfter("write", events), 0);
+});
 
 test("idle clients give way if the program needs more descriptors later", t => service(t, 512, `
     const clients = many(40, open);

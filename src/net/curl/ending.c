@@ -63,8 +63,7 @@ static void explain(struct transfer *transfer, CURLcode code, char *why, size_t 
 {
     const char *text =
         transfer->curl_message[0] != '\0' ? transfer->curl_message : curl_easy_strerror(code);
-    const struct ca_bundle *bundle = &transfer->origin->trust.bundle;
-    const char *trusted = bundle->path != NULL ? bundle->path : "the runtime's list";
+    const struct http_curl_trust *trust = &transfer->origin->trust;
     long problem = 0;
 
     (void)curl_easy_getinfo(transfer->easy, CURLINFO_OS_ERRNO, &problem);
@@ -74,15 +73,12 @@ static void explain(struct transfer *transfer, CURLcode code, char *why, size_t 
         (void)snprintf(why, size, HTTP_CURL_NO_DESCRIPTORS);
     } else if (code == CURLE_SSL_CACERT_BADFILE) {
         (void)snprintf(
-            why, size, "there are no CA certificates in %.80s%s", trusted,
+            why, size, "there are no CA certificates in %.80s%s", http_curl_trust_name(trust),
             transfer->origin->ca_file == NULL
                 ? ": install the package ca-certificates, or set AWS_CA_BUNDLE or SSL_CERT_FILE"
                 : "");
     } else if (code == CURLE_PEER_FAILED_VERIFICATION) {
-        (void)snprintf(
-            why, size, "certificate problem (checked against the CAs in %.80s%s): %s", trusted,
-            bundle->path != NULL && bundle->text.size > 0 ? " and the runtime's extra ones" : "",
-            text);
+        http_curl_explain_distrust(transfer->easy, trust, text, why, size);
     } else {
         (void)snprintf(why, size, "%s%s", text, http_curl_name_advice(code, text));
     }

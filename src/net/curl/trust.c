@@ -1,10 +1,13 @@
 /* trust.c - decides which certificates a connection trusts. */
 #include "net/curl/trust.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <unistd.h>
+
+#include <openssl/x509_vfy.h>
 
 #include "base/array.h"
 #include "net/curl/common.h"
@@ -161,4 +164,42 @@ bool http_curl_set_tls(CURL *easy, struct http_curl_trust *trust)
     /* libcurl 7.88 frees the host name twice if memory runs out while it caches a TLS session. */
     HTTP_CURL_SET(ok, easy, CURLOPT_SSL_SESSIONID_CACHE, 0L);
     return ok;
+}
+
+const char *http_curl_trust_name(const struct http_curl_trust *trust)
+{
+    return trust->bundle.path != NULL ? trust->bundle.path : "the runtime's list";
+}
+
+/* libcurl passes on OpenSSL's verdict, whose codes are listed in X509_STORE_CTX_get_error(3):
+ * https://curl.se/libcurl/c/CURLINFO_SSL_VERIFYRESULT.html. */
+static bool has_unknown_ca(CURL *easy, CURLINFO peer)
+{
+    long verdict = X509_V_OK;
+
+    (void)curl_easy_getinfo(easy, peer, &verdict);
+    return verdict == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT ||
+           verdict == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY ||
+           verdict == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT ||
+           verdict == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN;
+}
+
+/* No CA helps with a wrong name or date. Node's library.js replaces two of these remedies. */
+void http_curl_explain_distrust(CURL *easy, const struct http_curl_trust *trust,
+                                const char *curl_message, char *why, size_t size)
+{
+    const char *trusted = http_curl_trust_name(trust);
+    bool has_extras = trust->bundle.path != NULL && trust->bundle.text.size > 0;
+    const char *remedy = "";
+
+    if (has_unknown_ca(easy, CURLINFO_PROXY_SSL_VERIFYRESULT)) {
+        trusted = trust->is_default ? trusted : "the system's list";
+        remedy = "; if you trust the proxy, add its CA to the system's certificates";
+    } else if (has_unknown_ca(easy, CURLINFO_SSL_VERIFYRESULT)) {
+        remedy = trust->is_default ? "; if you trust the server, name its CA in AWS_CA_BUNDLE"
+                                   : "; if you trust the server, add its CA to that file";
+    }
+    (void)snprintf(why, size, "certificate problem (checked against the CAs in %.80s%s): %s%s",
+                   trusted, has_extras ? " and the runtime's extra ones" : "", curl_message,
+                   remedy);
 }

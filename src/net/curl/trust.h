@@ -32,4 +32,12 @@ void http_curl_trust_finish(struct http_curl_trust *trust);
 /* Sets the minimum TLS version and the trusted certificates. False if there is no memory. */
 bool http_curl_set_tls(CURL *easy, struct http_curl_trust *trust);
 
+/* Returns the path of the trusted CA file, or a phrase if there is none. */
+const char *http_curl_trust_name(const struct http_curl_trust *trust);
+
+/* Writes why a transfer has ended with CURLE_PEER_FAILED_VERIFICATION, and the remedy if the CA is
+ * unknown. The text includes curl_message, so the caller must escape it. */
+void http_curl_explain_distrust(CURL *easy, const struct http_curl_trust *trust,
+                                const char *curl_message, char *why, size_t size);
+
 #endif

@@ -165,6 +165,7 @@ TEST(tls)
     w.request.ca_file = dir.file;
     assert_int_equal(fetch(&w), HTTP_REPLIED);
     w.request.ca_file = NULL; /* the system's know nothing of it */
+    expect_failure(&w, HTTP_NOT_SENT, "name its CA in AWS_CA_BUNDLE");
     expect_failure(&w, HTTP_NOT_SENT, "cannot reach https://127.0.0.1:");
     end(&w);
 
