@@ -44,10 +44,12 @@ static bool is_same_version(const ddblock_info *a, const ddblock_info *b)
     return a->kind == b->kind && memcmp(a->version, b->version, sizeof(a->version)) == 0;
 }
 
+/* A fail-closed lock has no token, but its version changes only when it is acquired. */
 static bool is_same_holder(const ddblock_info *a, const ddblock_info *b)
 {
     return a->kind == b->kind && a->fencing_token == b->fencing_token &&
-           strcmp(a->owner, b->owner) == 0;
+           strcmp(a->owner, b->owner) == 0 &&
+           (a->kind != DDBLOCK_ITEM_FAIL_CLOSED || is_same_version(a, b));
 }
 
 static void tell_state(const struct reporter *reporter, const struct listed *lock)

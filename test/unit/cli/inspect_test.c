@@ -80,6 +80,16 @@ TEST(every_change_has_its_sentence)
     expect_change(held(1, "a", 1), bad, 1, "\"build\" is not a well-formed lock\n");
 }
 
+TEST(a_fail_closed_lock_that_its_owner_has_retaken_is_told)
+{
+    ddblock_info first = held(0, "a", 1);
+    ddblock_info second = held(0, "a", 2);
+
+    first.kind = second.kind = DDBLOCK_ITEM_FAIL_CLOSED;
+    expect_change(first, first, 5000, "");
+    expect_change(first, second, 1, "\"build\" went from a (fail-closed) to a (fail-closed)\n");
+}
+
 TEST(a_version_that_stands_for_its_lease_is_stale_until_it_changes)
 {
     struct listing before = {0};
