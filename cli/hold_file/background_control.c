@@ -121,6 +121,9 @@ bool background_end(struct hold_file *file)
         /* A stopped process cannot handle SIGTERM. */
         (void)process_signal(&file->holder, SIGCONT);
         ended = wait_for_end(file);
+    } else if (!hold_file_is_there(file)) {
+        /* The path may now name a successor's file. Our holder ends, since its own is gone. */
+        ended = wait_for_end(file);
     } else {
         /* We cannot signal the background process, but it also releases the lock when its hold file
          * is gone. */

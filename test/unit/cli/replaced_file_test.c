@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/file.h>
+#include <sys/inotify.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -96,6 +97,19 @@ static bool end_holder_in_other_namespace(void)
     return created && background_end(&hold);
 }
 
+/* "release" may wait for a heartbeat first. Even a file that is moved back ends its holder. */
+static bool end_holder_after_wait(void)
+{
+    bool created = create_hold_file();
+    int moves = inotify_init1(IN_NONBLOCK);
+    char event[sizeof(struct inotify_event) + NAME_MAX + 1];
+
+    (void)snprintf(hold.pid_namespace, sizeof(hold.pid_namespace), "another");
+    meanwhile_stop();
+    return created && inotify_add_watch(moves, ".", IN_MOVE) >= 0 && background_end(&hold) &&
+           read(moves, event, sizeof(event)) < 0;
+}
+
 /* The waiter must either use the file that is there now, or refuse one that is not empty. */
 static bool begin_wait(void)
 {
@@ -182,6 +196,7 @@ static const struct place {
     {"a stale hold file", replace_stale_hold_file, .path = "hold", .creates = true},
     {"a holder in another namespace", end_holder_in_other_namespace, .path = "hold",
      .moved_to = "hold.released", .creates = true},
+    {"a release that has waited", end_holder_after_wait, .path = "hold"},
     {"the start of a wait", begin_wait, .path = "hold.waiting", .creates = true},
     {"the end of a wait", end_wait, .path = "hold.waiting"},
     {"a cancelled wait", cancel_wait, .path = "hold.waiting"},
