@@ -20,17 +20,19 @@ enum {
 static ddblock_client *clients[LOCKS];
 static ddblock_lock *locks[LOCKS];
 
-/* Only the lock with this index has heartbeats. The others last for a day. */
-static void begin(size_t beating)
+/* Only the lock with the index beating has heartbeats. If ending is another index, that lock
+ * expires before the first of them. The others last for a day. */
+static void begin_with_loss(size_t beating, size_t ending)
 {
     static const char *const names[LOCKS] = {"b", "c", "a"};
 
     exchange_case_open(NULL, 1);
     for (uint32_t i = 0; i < LOCKS; i++) {
+        int64_t unrenewed_ms = i == ending ? LEASE_MS / 4 : 24 * 60 * 60 * 1000;
         ddblock_client_options options;
 
         ddblock_client_options_init(&options);
-        options.lease_duration_ms = i == beating ? LEASE_MS : 24 * 60 * 60 * 1000;
+        options.lease_duration_ms = i == beating ? LEASE_MS : unrenewed_ms;
         options.heartbeat_period_ms = i == beating ? LEASE_MS / 3 : 0;
         assert_int_equal(ddblock_client_open(fixture.store, &options, &clients[i], NULL),
                          DDBLOCK_OK);
@@ -41,6 +43,11 @@ static void begin(size_t beating)
     fixture.call.timeout_ms = LONG_MS;
     exchange_case_expect(COMMIT, DDBLOCK_OK, 1);
     ANSWER_WITH(&SUCCESS);
+}
+
+static void begin(size_t beating)
+{
+    begin_with_loss(beating, beating);
 }
 
 /* No turn may be left taken, and the fixture's own client must be unaffected. */
@@ -195,10 +202,7 @@ TEST(a_commit_makes_way_for_each_heartbeat_but_a_loss_decides)
         for (chosen = 0; chosen < LOCKS; chosen++) {
             bool another_is_lost = chosen != beating;
 
-            begin(beating);
-            if (another_is_lost) {
-                release_chosen();
-            }
+            begin_with_loss(beating, chosen);
             make_heartbeat_overdue();
             fixture.call.timeout_ms = SHORT_MS;
             fake_system_start_clocks();
@@ -292,6 +296,20 @@ TEST(a_commit_that_misses_one_turn_gives_back_the_others)
         turnstile_leave(locks[i]->commits);
     }
     end();
+}
+
+TEST(once_any_release_has_begun_a_commit_is_lost_without_waiting_for_its_turn)
+{
+    for (size_t i = 0; i < LOCKS; i++) {
+        begin(0);
+        fixture.call.timeout_ms = SHORT_MS;
+        fake_heartbeats = HEARTBEATS_HANG;
+        ddblock_release_start(locks[i]);
+        take_turn(locks[0]);
+        expect_refusal(DDBLOCK_LOST, "the release has begun");
+        turnstile_leave(locks[0]->commits);
+        end();
+    }
 }
 
 /* ------------------------------------------------------------------ stopping */

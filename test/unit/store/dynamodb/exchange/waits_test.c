@@ -136,6 +136,32 @@ TEST(a_commit_makes_way_for_an_overdue_heartbeat_within_its_timeout)
     }
 }
 
+static void expect_lost_by_release(enum terms terms, int age_s, uint32_t slots)
+{
+    open_with(terms, slots);
+    fake_heartbeats = HEARTBEATS_HANG;
+    fake_system_skip(duration_from_ms(age_s * 1000));
+    fixture.call.timeout_ms = LONG_MS;
+    checked_call_start(&fixture.call);
+    exchange_case_await_call(fixture.call.lock);
+    while (terms == REGAIN && ddblock_lock_state(fixture.call.lock, NULL) != DDBLOCK_STATE_LAPSED) {
+        usleep(1000);
+    }
+    ddblock_release_start(fixture.call.lock);
+    expect_status(checked_call_join(&fixture.call), DDBLOCK_LOST, &fixture.call.error);
+    assert_int_equal(fake_links.sent, 0);
+    assert_int_equal(ddblock_lock_ensure(fixture.call.lock, 1, NULL), DDBLOCK_LOST);
+    exchange_case_close();
+}
+
+TEST(a_release_that_hangs_ends_the_wait_for_a_heartbeat)
+{
+    for (uint32_t slots = 1; slots <= 3; slots += 2) {
+        expect_lost_by_release(USUAL, OVERDUE_S, slots);
+        expect_lost_by_release(REGAIN, ENDED_S, slots);
+    }
+}
+
 static struct lock_view view_of_slot(uint32_t index)
 {
     struct ddblock_lock *lock = fixture.call.lock;
@@ -306,27 +332,30 @@ TEST(after_a_queue_a_commit_still_needs_time_and_its_lock)
     }
 }
 
-/* The other lock is released, so its commit passes both queues but sends nothing. */
+static ddblock_lock *expired;
+
+/* The other lock has expired, so its commit passes both queues but sends nothing. */
 static void commit_with_both_locks(void)
 {
     struct checked_call call = {
         .lock = fixture.call.lock, .json = fixture.call.json, .timeout_ms = SHORT_MS};
 
     checked_call_expect(&call, DDBLOCK_UNAVAILABLE, "only one at once");
-    assert_int_equal(ddblock_acquire_named(fixture.call.client, "other", 0, &call.lock, NULL),
-                     DDBLOCK_OK);
-    ddblock_release_start(call.lock);
+    call.lock = expired;
     checked_call_expect(&call, DDBLOCK_LOST, "the lock is not held");
-    assert_int_equal(ddblock_release(call.lock, NULL), DDBLOCK_OK);
 }
 
 TEST(a_running_commit_holds_up_only_those_of_its_own_lock)
 {
     const struct answer slow = {.status = 500, .meanwhile = commit_with_both_locks};
 
-    exchange_case_open(NULL, 3);
+    open_with(NO_HEARTBEATS, 1);
+    expired = fixture.call.lock;
+    fake_system_skip(duration_from_ms(ENDED_S * 1000));
+    fixture.call.lock = exchange_case_acquire(fixture.call.client, "held", 3);
     ANSWER_WITH(&slow, &slow, &SUCCESS);
     exchange_case_expect(COMMIT, DDBLOCK_OK, 3);
+    (void)ddblock_release(expired, NULL);
     exchange_case_close();
 }
 
