@@ -290,6 +290,7 @@ describe("payment_service", { skip: !MAIN, concurrency: 4 }, () =>
         const faults = [
             ...["-1", "0", "7.0", '"7"'].map(cents => [ORDER.replace("7", cents), "whole number above 0"]),
             ...['"2"', '"alice"', '"bob"'].map(text => [ORDER.replace(text, "2"), "strings in quotes"]),
+            ...['"2"', '"alice"', '"bob"'].map(text => [ORDER.replace(text, '""'), "must not be empty"]),
             [`[${ORDER}]`, "must be an object"],
             [ORDER.replace("bob", "alice"), "must differ"],
             [ORDER.replace("2", "2".repeat(3000)), "too long"],
