@@ -275,10 +275,11 @@ C
 @test "step 7: a fail-closed lock needs a new name, and has no token" {
     use_own_account
     ddblock table create locks
-    ddblock run --table locks backup -- true
-    block docs/c.md open_fail_closed c >closed.h
-    sed -i '/<stdio.h>/r closed.h
-            s/ddblock_client_open_dynamodb("locks", LEASE_MS/open_fail_closed("locks"/' first_lock.c
+    ddblock run --file locks backup -- true
+    block docs/c.md DDBLOCK_FAIL_CLOSED c >closed.h
+    block docs/c.md print_warning c | sed '/ddblock_client_options_init/r closed.h' >open.h
+    sed -i '/<stdio.h>/r open.h
+            s/ddblock_client_open_dynamodb/open_with_log/' first_lock.c
     compile first_lock
     run -1 ./first_lock
     [[ $output == *'cannot be acquired as a fail-closed one'* ]]
@@ -286,8 +287,7 @@ C
     compile first_lock
     run -0 ./first_lock
     [ "${lines[2]}" = 'step 3, token 0' ]
-    sed '/options.data/d; s/ddblock_client_open(store, &options/open_fail_closed(argv[1]/
-         /<stdio.h>/r closed.h' "$ROOT/examples/leader.c" >leader.c
+    sed '/options.data/d; /ddblock_client_options_init/r closed.h' "$ROOT/examples/leader.c" >leader.c
     eval "$(block docs/c.md 'cc leader.c' | sed -n 's/^\$ cc/cc/p')"
     start leader locks here
     wait_until grep -q 'leading with token 0' leader.log
