@@ -16,6 +16,7 @@
 #include "output/message.h"
 #include "report/report.h"
 #include "values/duration.h"
+#include "conventions/other_clients.h"
 
 /* How long and how often to poll for a heartbeat before asking for confirmation. With the default
  * lease, a heartbeat comes within this time. */
@@ -211,8 +212,12 @@ static ddblock_status show_and_break(ddblock_store *store, const struct location
     report_print(stdout, location->shown, &info, false, clock_wall_ms());
     (void)fflush(stdout); /* the report must appear before the messages on standard error */
     if (info.kind == DDBLOCK_ITEM_ABSENT || info.kind == DDBLOCK_ITEM_RELEASED) {
-        say("%s is free: there is nothing to break", location->shown);
+        say("%s is %s: there is nothing to break", location->shown,
+            names_other_client(info.defect) ? "not held by ddblock" : "free");
         return DDBLOCK_OK;
+    }
+    if (info.kind == DDBLOCK_ITEM_BAD && names_other_client(info.defect)) {
+        return status_set(error, DDBLOCK_BAD_ITEM, "nothing was broken: %s", info.defect);
     }
     if (info.kind == DDBLOCK_ITEM_BAD) {
         return status_set(error, DDBLOCK_BAD_ITEM,

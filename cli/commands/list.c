@@ -11,6 +11,7 @@
 #include "output/message.h"
 #include "report/lock_json.h"
 #include "values/duration.h"
+#include "conventions/other_clients.h"
 
 struct list {
     struct location location;
@@ -23,6 +24,7 @@ struct list {
     bool json;
     bool names;
     bool found;        /* at least one lock was listed */
+    bool printed_free; /* a row for people has called a lock free */
     bool rows_missing; /* memory ran out while a table was built */
 };
 
@@ -163,6 +165,7 @@ static void print_table(struct list *list, const struct listing *listing, bool w
     grid_init(&grid, columns, ARRAY_SIZE(columns));
     for (size_t i = 0; i < listing->count; i++) {
         add_row(&grid, &listing->locks[i], success, line_width);
+        list->printed_free = list->printed_free || cells_is_free(&listing->locks[i].info);
     }
     grid_print(&grid, with_headings);
     list->rows_missing = list->rows_missing || grid.failed;
@@ -235,13 +238,27 @@ static ddblock_status list_stale(struct list *list, ddblock_store *store, ddbloc
     return status;
 }
 
+/* A list does not read the attributes that another client may have added to our items. */
+static void warn_of_hidden_holders(const struct location *location)
+{
+    ddblock_dynamodb_options table = location_dynamodb_options(location);
+    const struct other_client *client =
+        other_client_with_keys(table.partition_key, table.sort_key != NULL ? table.sort_key : "");
+
+    if (client != NULL && client->joins_our_items) {
+        (void)fflush(stdout); /* the list must appear before the message on standard error */
+        say("the table has the keys of %s. If that client uses it, it may hold locks that are "
+            "listed as free; " OWN_TABLE_ADVICE,
+            client->keys_user);
+    }
+}
+
 static int list_locks(void *user, const struct location *location, ddblock_store **store)
 {
     struct list *list = user;
     ddblock_error error = {0};
     ddblock_status status;
 
-    (void)location;
     if (list->stale) {
         status = list_stale(list, *store, &error);
     } else {
@@ -253,6 +270,9 @@ static int list_locks(void *user, const struct location *location, ddblock_store
     }
     if (status != DDBLOCK_OK) {
         return fail_with(&error);
+    }
+    if (list->printed_free && location->kind == LOCATION_TABLE) {
+        warn_of_hidden_holders(location);
     }
     return list->found && list->filter.done_since_ms > 0 ? EXIT_OVERDUE : EXIT_DONE;
 }

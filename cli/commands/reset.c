@@ -11,6 +11,7 @@
 #include "output/exit.h"
 #include "output/message.h"
 #include "report/job_report.h"
+#include "conventions/other_clients.h"
 
 struct reset {
     struct location location;
@@ -59,9 +60,12 @@ static ddblock_status show_and_reset(ddblock_store *store, const struct location
     job_report_print(location->shown, &info, &job, &schedule, clock_wall_ms());
     (void)fflush(stdout); /* the report must appear before the messages on standard error */
     if (info.fencing_token == 0 && job_is_damaged(&job)) {
-        return status_set(error, DDBLOCK_BAD_ITEM,
-                          "the lock itself is damaged, which a reset cannot repair: correct its "
-                          "item, or delete it and use \"ddblock raise\"");
+        return status_set(
+            error, DDBLOCK_BAD_ITEM, "%s",
+            names_other_client(info.defect)
+                ? info.defect
+                : "the lock itself is damaged, which a reset cannot repair: correct its "
+                  "item, or delete it and use \"ddblock raise\"");
     }
     if (info.fencing_token == 0) {
         say("%s is not a job: there is nothing to reset", location->shown);

@@ -12,6 +12,7 @@
 #include "output/message.h"
 #include "report/job_report.h"
 #include "report/lock_json.h"
+#include "conventions/other_clients.h"
 
 struct show {
     struct location location;
@@ -63,6 +64,10 @@ static int print_data(const char *shown, const ddblock_info *info)
 {
     char text[4 * DDBLOCK_DATA_SIZE + 8];
 
+    if (info->data_size == 0 && names_other_client(info->defect)) {
+        say("%s: %s", shown, info->defect);
+        return EXIT_NOT_ACQUIRED;
+    }
     if (info->data_size == 0) {
         say("%s: %s", shown,
             info_is_held(info) && !info_is_pause(info) ? "its holder has no data"

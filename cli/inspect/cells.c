@@ -6,10 +6,22 @@
 #include "inspect/holder.h"
 #include "inspect/names.h"
 #include "inspect/paused.h"
+#include "conventions/other_clients.h"
 
 bool cells_is_free(const ddblock_info *info)
 {
-    return info->kind == DDBLOCK_ITEM_ABSENT || info->kind == DDBLOCK_ITEM_RELEASED;
+    return info->kind == DDBLOCK_ITEM_ABSENT ||
+           (info->kind == DDBLOCK_ITEM_RELEASED && !names_other_client(info->defect));
+}
+
+/* What may be another client's lock is called neither "free" nor "no lock", unlike in JSON. */
+static const char *state_text(const struct listed *lock)
+{
+    if (!info_is_held(&lock->info) &&
+        (lock->info.defect == NO_GUID_DEFECT || names_other_client(lock->info.defect))) {
+        return "unknown";
+    }
+    return info_is_pause(&lock->info) ? "paused" : state_word(&lock->info, lock->stale);
 }
 
 void cells_add_lock(struct grid *grid, const struct listed *lock, const char *state_style,
@@ -19,9 +31,7 @@ void cells_add_lock(struct grid *grid, const struct listed *lock, const char *st
     char state[24];
     char token[24] = "";
 
-    (void)snprintf(state, sizeof(state), "%s%s",
-                   info_is_pause(&lock->info) ? "paused" : state_word(&lock->info, lock->stale),
-                   alarm ? " !" : "");
+    (void)snprintf(state, sizeof(state), "%s%s", state_text(lock), alarm ? " !" : "");
     grid_add_safe(grid, name_text(name, sizeof(name), lock));
     grid_add(grid, state);
     grid_style(grid, state_style);

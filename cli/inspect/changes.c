@@ -14,6 +14,7 @@
 #include "inspect/paused.h"
 #include "output/escape.h"
 #include "values/duration.h"
+#include "conventions/other_clients.h"
 
 struct reporter {
     change_function told;
@@ -61,8 +62,16 @@ static void tell_state(const struct reporter *reporter, const struct listed *loc
         tell(reporter, lock, "is %s", pause_text(pause, &lock->info, clock_wall_ms()));
     } else if (info_is_held(&lock->info)) {
         tell(reporter, lock, "is held by %s", holder_text(holder, sizeof(holder), &lock->info));
-    } else if (lock->info.kind == DDBLOCK_ITEM_BAD) {
+    } else if (lock->info.kind == DDBLOCK_ITEM_BAD && !names_other_client(lock->info.defect)) {
         tell(reporter, lock, "is not a well-formed lock");
+    }
+}
+
+static void tell_other_client(const struct reporter *reporter, const struct listed *lock,
+                              const char *defect_before)
+{
+    if (lock->info.defect != defect_before && names_other_client(lock->info.defect)) {
+        tell(reporter, lock, "may be in use: %s", lock->info.defect);
     }
 }
 
@@ -197,6 +206,7 @@ static void compare(const struct reporter *reporter, const struct listed *before
     char lease[DURATION_TEXT_SIZE];
 
     check_token(reporter, before, now);
+    tell_other_client(reporter, now, before->info.defect);
     if (!is_same_version(&before->info, &now->info)) {
         tell_change(reporter, before, now);
         return;
@@ -251,6 +261,7 @@ void changes_tell(const struct listing *before, struct listing *now, struct inst
             } else {
                 tell_state(&reporter, made);
             }
+            tell_other_client(&reporter, made, NULL);
             tell_job(&reporter, &(struct listed){0}, made);
             tell_queue(&reporter, made, 0);
         } else {
@@ -266,6 +277,7 @@ void changes_tell_first(const struct listed *lock, change_function told, void *u
     struct reporter reporter = {told, user};
 
     tell_state(&reporter, lock);
+    tell_other_client(&reporter, lock, NULL);
     if (lock->overdue) {
         tell_overdue(&reporter, lock);
     }

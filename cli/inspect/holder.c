@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "conventions/liveness.h"
 #include "inspect/paused.h"
+#include "conventions/other_clients.h"
 
 enum { WIDE_TERMINAL = 100 };
 
@@ -41,6 +42,8 @@ static char *with_token(char *target, size_t size, const char *owner, const ddbl
 {
     if (holder->fencing_token != 0) {
         (void)snprintf(target, size, "%s (token %" PRIu64 ")", owner, holder->fencing_token);
+    } else if (holder->kind == DDBLOCK_ITEM_BAD && names_other_client(holder->defect)) {
+        (void)snprintf(target, size, "%s (another lock client)", owner);
     } else {
         (void)snprintf(target, size, "%s (fail-closed)", owner);
     }

@@ -27,7 +27,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     ddblock_job job;
 
     if (json_text_is_valid(bytes_from(data, size))) {
-        dynamodb_record_read(bytes_from(data, size), &record);
+        dynamodb_record_read(&(struct dynamodb_table){.partition_key = "id"},
+                             bytes_from(data, size), &record);
         dynamodb_record_job(bytes_from(data, size), &log);
     } else {
         read_lines(&log, data, size);

@@ -149,7 +149,9 @@ ddblock_status inspect_break(struct engine *engine, const ddblock_id *id, const 
     ddblock_status status;
 
     if (shown->kind == DDBLOCK_ITEM_BAD) {
-        return status_set(error, DDBLOCK_INVALID, "the item is not a lock, and is left alone");
+        return status_set(
+            error, DDBLOCK_INVALID,
+            "the item is left alone: it is damaged or another program's, as its defect explains");
     }
     if (!closed && shown->kind != DDBLOCK_ITEM_FAIL_OPEN) {
         return status_set(error, DDBLOCK_INVALID, "there is no held lock to break");

@@ -16,7 +16,8 @@
 
 #define LOCK_ATTRIBUTES ", fencingToken, leaseDurationMs, lockAcquiredTimeUnixMs, #owner, guid"
 
-/* record.c recognises the locks of other lock clients by these attributes. */
+/* These identify the locks of the clients for Java and Go (conventions/other_clients.c). Those of
+ * further clients cannot be added, since users' IAM policies may allow only certain attributes. */
 #define STRANGER_ATTRIBUTES ", ownerName, leaseDuration, recordVersionNumber"
 
 /* The holder's data. A list omits these attributes if a key of the table has one of their names
@@ -200,7 +201,7 @@ static ddblock_status read_items(const struct dynamodb_table *table, struct byte
         if (!read_id(table, item, &memory, &id)) {
             return refuse_keys(table, error);
         }
-        dynamodb_record_read(item, &record);
+        dynamodb_record_read(table, item, &record);
         dynamodb_record_data(item, &record, &data);
         dynamodb_record_job(item, &job);
         if (!page_add(page, &id, &record, &data) || !page_add_job(page, &job)) {

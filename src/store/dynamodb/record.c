@@ -7,6 +7,7 @@
 #include "wire/base64.h"
 #include "wire/decimal.h"
 #include "wire/json_text.h"
+#include "conventions/other_clients.h"
 
 /* The longest lease that we accept from an item. The npm package dynamodb-lock-client reads the
  * lease as a double, in which larger whole numbers are not exact. */
@@ -76,11 +77,11 @@ static const char *read_guid(const struct attribute *attribute, struct record *r
 
 /* The protocol needs the value of neither the owner nor the time, so an invalid one does not make
  * the item bad. */
-static void read_owner(struct bytes item, struct record *record)
+static void read_owner(struct bytes item, const char *name, struct record *record)
 {
     struct attribute owner;
 
-    if (attribute_find(item, "owner", &owner) && owner.type == 'S') {
+    if (attribute_find(item, name, &owner) && owner.type == 'S') {
         text_copy(record->owner, sizeof(record->owner), attribute_bytes(&owner));
     }
 }
@@ -141,27 +142,42 @@ static void read_waiters(struct bytes item, struct queue_numbers *waiters)
     }
 }
 
-/* Describes an item without a guid. All our locks have a guid, so another program wrote it.
- *
- * awslabs/amazon-dynamodb-lock-client (AmazonDynamoDBLockClient.java) and cirello.io/dynamolock
- * (client.go) write the same attributes, all of them text. They differ in the format of the lease:
- * the Java client writes 20000, the Go client 20s. */
-static const char *name_stranger(struct bytes item, struct record *record)
+static bool has_format_of(struct bytes item, const struct other_client *client)
 {
-    struct attribute version;
-    struct attribute lease;
-    struct attribute owner;
+    struct attribute attribute;
 
-    if (!attribute_find(item, "recordVersionNumber", &version) ||
-        !attribute_find(item, "leaseDuration", &lease) || lease.type != 'S' ||
-        !attribute_find(item, "ownerName", &owner) || owner.type != 'S') {
-        return "it has no guid, so it is another program's record";
+    for (const char *const *name = client->attributes; *name != NULL; name++) {
+        if (!attribute_find(item, *name, &attribute)) {
+            return false;
+        }
     }
-    text_copy(record->owner, sizeof(record->owner), attribute_bytes(&owner));
-    if (lease.size > 0 && lease.text[lease.size - 1] == 's') {
-        return "it was written by Go's dynamolock";
+    return client->ends_in_s == NULL ||
+           (attribute_find(item, client->ends_in_s, &attribute) && attribute.type == 'S' &&
+            attribute.size > 0 && attribute.text[attribute.size - 1] == 's');
+}
+
+/* If another lock client has written the item, says so in its defect. Its kind stays the same. The
+ * table's keys count as evidence too, since a list does not read most clients' attributes. */
+static void name_other_client(const struct dynamodb_table *table, struct bytes item,
+                              struct record *record)
+{
+    const struct other_client *client;
+
+    for (client = OTHER_CLIENTS; client->item_defect != NULL; client++) {
+        if ((record->defect != NULL || client->joins_our_items) && has_format_of(item, client)) {
+            record->defect = client->item_defect;
+            if (client->owner != NULL) {
+                read_owner(item, client->owner, record);
+            }
+            return;
+        }
     }
-    return "it was written by awslabs' lock client, or a similar one";
+    if (record->kind == RECORD_STRANGER && record->defect == NO_GUID_DEFECT) {
+        client = other_client_with_keys(table->partition_key, table->sort_key);
+        if (client != NULL) {
+            record->defect = client->keys_defect;
+        }
+    }
 }
 
 /* Reads the guid, lease and token, and returns what is wrong with them, or NULL. An item without a
@@ -178,7 +194,7 @@ static const char *read_lock(struct bytes item, struct record *record)
     if (has_guid) {
         defect = read_guid(&attribute, record);
     } else {
-        defect = name_stranger(item, record);
+        defect = NO_GUID_DEFECT;
     }
     if (!is_open && defect == NULL && !attribute_find(item, "owner", &attribute)) {
         record->kind = RECORD_STRANGER;
@@ -194,7 +210,8 @@ static const char *read_lock(struct bytes item, struct record *record)
     return defect;
 }
 
-void dynamodb_record_read(struct bytes item, struct record *ret_record)
+void dynamodb_record_read(const struct dynamodb_table *table, struct bytes item,
+                          struct record *ret_record)
 {
     struct record record = {.kind = RECORD_ABSENT, .acquired_time_unix_ms = -1};
 
@@ -203,7 +220,8 @@ void dynamodb_record_read(struct bytes item, struct record *ret_record)
         if (record.defect != NULL && record.kind != RECORD_STRANGER) {
             record.kind = RECORD_BAD;
         }
-        read_owner(item, &record);
+        name_other_client(table, item, &record);
+        read_owner(item, "owner", &record);
         read_time(item, &record);
         read_runs(item, &record.runs);
         read_waiters(item, &record.waiters);

@@ -4,10 +4,12 @@
 
 #include "store/item_data.h"
 #include "store/job_log.h"
+#include "store/dynamodb/options.h"
 
 /* Reads an item from valid JSON; an empty text means that there is no item. Anybody may have
  * written it, so one that is not a well-formed lock becomes RECORD_BAD. */
-void dynamodb_record_read(struct bytes item, struct record *ret_record);
+void dynamodb_record_read(const struct dynamodb_table *table, struct bytes item,
+                          struct record *ret_record);
 
 /* Reads the holder's data from an item that dynamodb_record_read has parsed into record. The result
  * is empty unless the data belong to the current holder. */

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "conventions/option_names.h"
 #include "store/dynamodb/request.h"
+#include "conventions/other_clients.h"
 
 /* Enough for a key's name of 64 bytes with its type, and the words before it. */
 enum { KEY_TEXT_SIZE = 96 };
@@ -28,12 +29,31 @@ static const char *key_text(char target[KEY_TEXT_SIZE], const char *before, cons
     return name[0] != '\0' ? target : missing;
 }
 
+bool dynamodb_warn_of_keys(const char *partition_key, const char *sort_key,
+                           char ret_warning[KEYS_WARNING_SIZE])
+{
+    const struct other_client *client = other_client_with_keys(partition_key, sort_key);
+
+    if (client != NULL) {
+        (void)snprintf(ret_warning, KEYS_WARNING_SIZE,
+                       "the table has the keys of %s. If that client uses it, " OWN_TABLE_ADVICE
+                       ", since %s",
+                       client->keys_user,
+                       client->joins_our_items ? "both can hold one lock at once"
+                                               : "one run can lock that client out");
+    }
+    return client != NULL;
+}
+
 ddblock_status dynamodb_explain_keys(const struct dynamodb_table *table,
                                      const struct table_description *description,
                                      char partition_type, char sort_type, ddblock_error *error)
 {
     char keys[4][KEY_TEXT_SIZE];
     char sort_option[2 * KEY_TEXT_SIZE] = "";
+    char warning[KEYS_WARNING_SIZE] = "";
+    bool warns =
+        dynamodb_warn_of_keys(description->partition.name, description->sort.name, warning);
     const char *value = wording_entry(WORDING_KEY_SYNTAX);
     bool names_sort_key = description->sort.name[0] != '\0' || dynamodb_table_has_sort_key(table);
     bool same_names = strcmp(description->partition.name, table->partition_key) == 0 &&
@@ -44,17 +64,19 @@ ddblock_status dynamodb_explain_keys(const struct dynamodb_table *table,
                        key_text(keys[0], "", table->sort_key, sort_type, "not set"));
     }
     return status_set(
-        error, DDBLOCK_WRONG_SCHEMA,
-        "table \"%s\" has %s%s, but %s is %s%s: %s (%s%s, %s%s), or use another table", table->name,
+        error, DDBLOCK_WRONG_SCHEMA, "table \"%s\" has %s%s, but %s is %s%s: %s%s%s (%s%s, %s%s)%s",
+        table->name,
         key_text(keys[1], "the partition key ", description->partition.name,
                  description->partition.type, "no partition key"),
         key_text(keys[2], " and the sort key ", description->sort.name, description->sort.type,
                  names_sort_key ? " and no sort key" : ""),
         option_name("partition_key"),
         key_text(keys[3], "", table->partition_key, partition_type, "not set"), sort_option,
+        warning, warns ? ". Otherwise " : "",
         same_names ? "give the lock a name of the table's type, where S is a string and N a number"
                    : "specify the table's keys",
-        option_name("partition_key"), value, option_name("sort_key"), value);
+        option_name("partition_key"), value, option_name("sort_key"), value,
+        warns ? "" : ", or use another table");
 }
 
 /* The API reference (TableDescription, TableStatus) says what each status of a table means. */

@@ -22,7 +22,8 @@ static struct record record_from(const char *quoted)
         *c = *c == '\'' ? '"' : *c;
     }
     assert_true(json_text_is_valid(bytes_from_string(text)));
-    dynamodb_record_read(bytes_from_string(text), &record);
+    dynamodb_record_read(&(struct dynamodb_table){.partition_key = "id"}, bytes_from_string(text),
+                         &record);
     free(text);
     return record;
 }
@@ -32,7 +33,8 @@ TEST(no_item_is_absent)
     struct record record;
 
     memset(&record, 0xA5, sizeof(record));
-    dynamodb_record_read(bytes_from(NULL, 0), &record);
+    dynamodb_record_read(&(struct dynamodb_table){.partition_key = "id"}, bytes_from(NULL, 0),
+                         &record);
     assert_int_equal(record.kind, RECORD_ABSENT);
     assert_int_equal(record.acquired_time_unix_ms, -1);
     assert_string_equal(record.owner, "");
