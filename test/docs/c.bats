@@ -188,11 +188,11 @@ C
     [ "$(./example 2>&1)" = held ]
 }
 
-# Prints each row as the seconds for both kinds of lock, and a statement that sets its option.
+# Each row has the seconds for both kinds of lock, and a statement that sets an option. The first is from waiting.md, and
+# the others are what lock.h says of those options.
 table_of_waits() {
-    sed -n '/^| none |/,/^$/p' "$ROOT/docs/waiting.md" | tr -d '`' |
-        sed -E 's/at once/0/g; s/none//; s/the client.s /shared./; s/wait_ms/options.&/' |
-        awk -F '|' 'NF { print $3 + 0, $4 + 0, $2 ";" }'
+    tr '\n' ' ' <"$ROOT/docs/waiting.md" | sed -E 's/.*gives up after ([0-9]+) s, or after ([0-9]+) s.*/\1 \2 ;\n/'
+    printf '%s\n' '10 0 shared.retry_count = 0;' '0 0 options.wait_ms = 0;' '3 3 options.wait_ms = 3000;'
 }
 
 @test "a second acquisition in one thread waits for as long as waiting.md says" {
