@@ -26,7 +26,7 @@ DDBLOCK_API ddblock_status ddblock_break(ddblock_store *store, const ddblock_id 
 /* Makes the next fencing token of a free lock higher than `above`, 1 … 2^53 - 2. Use it after a
  * table or an item was deleted or restored from a backup: the tokens have gone backwards, and
  * resources that remember higher ones refuse every holder. The item then looks like a lock that was
- * released with that token, so the npm package continues from it, too. Do not use it for a
+ * released with that token, so dynamodb-lock-client continues from it, too. Do not use it for a
  * fail-closed lock, which any item would block. A lock whose pause has ended is free.
  *
  * Returns DDBLOCK_OK, even if the token is already that high; DDBLOCK_NOT_ACQUIRED if the lock is
