@@ -7,8 +7,8 @@
  *
  * Outcomes are purely informational: no lock depends on them. Times come from the wall clocks of
  * the machines that ran the job. If a run's lock was passed on with ddblock_lock_export, its due
- * time is recorded as its start. dynamodb-lock-client removes all outcomes, and the record of what is
- * done, when it acquires the lock. */
+ * time is recorded as its start. dynamodb-lock-client removes all outcomes, and the record of what
+ * is done, when it acquires the lock. */
 #ifndef DDBLOCK_JOBS_H
 #define DDBLOCK_JOBS_H
 
