@@ -39,7 +39,7 @@ async def save(held: ddblock.Held, group: ddblock.HeldGroup) -> list[str]:
     items = [{"Put": {"TableName": "reports", "Item": {"id": {"S": "monday"}}}}]
     try:
         held.commit(items, timeout=timedelta(seconds=5))
-        await group.commit_async(items)
+        await group.commit_async(items, plain=True)
     except ddblock.ConditionFailed as error:
         return [reason["Code"] for reason in error.reasons]
     held.commit({"TransactItems": items})  # type: ignore[arg-type]
