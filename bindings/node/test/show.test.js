@@ -86,6 +86,23 @@ test("an item that is no lock", async () =>
     assert.match(defect, /another program's record/);
 });
 
+testEachWay("another client's lock is left alone, and its table's keys still work", async way =>
+{
+    const Item = { key: "report", ownerName: "host", leaseDuration: "20000", recordVersionNumber: "0b5c" };
+    const warning = /awslabs.*give ddblock a table of its own/;
+
+    await way.useTable("S", ["key"]);
+    await dynamodb.put({ TableName: way.table.lockTable, Item }).promise();
+    await assert.rejects(way.failOpen().acquireLock("report"), way.hasLibrary ? warning : Error);
+    assert.deepStrictEqual(await way.item("report"), Item);
+    await (await way.failOpen().acquireLock("ours")).release();
+    if (way.hasLibrary)
+    {
+        assert.match((await way.failOpen().showLock("report")).defect, warning);
+        await assert.rejects(way.failOpen({ partitionKey: "id" }).acquireLock("report"), warning);
+    }
+});
+
 /* libuv's, which read files; by default there are four for all workers
  * (https://nodejs.org/api/cli.html#uv_threadpool_sizesize). */
 test("credentials in a file that the only thread for files must read", async () =>
