@@ -346,6 +346,11 @@ const TROUBLES = {
     },
     "no table": table => table.says("run --table missing-table job -- true"),
     "has the partition key": table => table.says("run --partition-key other job -- true"),
+    async "a table of its own"(table)
+    {
+        await table.put({ Item: { id: { S: "theirs" }, LockID: { S: "state" }, Info: { S: "{}" } } });
+        return table.says("run theirs -- true");
+    },
     "no region": table => table.says("run job -- true", { AWS_REGION: "", AWS_ENDPOINT_URL_DYNAMODB: "" }),
     "no credentials": table => table.says("run job -- true",
         { AWS_ACCESS_KEY_ID: "", AWS_SECRET_ACCESS_KEY: "", AWS_EC2_METADATA_DISABLED: "true" }),
