@@ -10,9 +10,9 @@ python_setup() {
     export AWS_ACCESS_KEY_ID="PYTHON$RANDOM$RANDOM" AWS_ENDPOINT_URL_DYNAMODB=$DDBLOCK_TEST_DYNAMODB_ENDPOINT
 }
 
-# example_of DOCUMENT: its blocks of Python, each of which continues the one before.
+# example_of DOCUMENT: its blocks of Python, each of which continues the one before. It leaves out those that name their own file.
 example_of() {
-    awk '/^```/ { inside = $0 == "```python"; next } inside' "$ROOT/$1"
+    awk '/^```/ { inside = $0 == "```python"; next } /^# [a-z_]+\.py$/ { inside = 0 } inside' "$ROOT/$1"
 }
 
 # examples_run BIN: the documents' examples, with the python and the ddblock of this directory.
@@ -20,6 +20,7 @@ examples_run() {
     "$1/ddblock" table create locks
     "$1/ddblock" table create reports
     [ "$("$1/python" <(example_of README.md))" = $'token 1\ncommitted' ]
-    [ "$("$1/python" <(example_of bindings/python/README.md))" = $'token 1\ncounted\nreport of sales with token 1\nrefreshing' ]
+    [ "$("$1/python" <(example_of bindings/python/README.md))" = 'token 1' ]
+    [ "$("$1/python" <(example_of docs/python-details.md))" = $'report of sales with token 1\nrefreshing' ]
     [ "$("$1/ddblock" run --table locks backup -- printenv DDBLOCK_FENCING_TOKEN)" = 2 ]
 }

@@ -9,8 +9,7 @@ load python
     git -C "$ROOT" rev-parse HEAD || skip 'no checkout of git'
     git clone --quiet "$ROOT" clone
     grep -qxF '$ pip install .' "$ROOT/bindings/python/README.md"
-    grep -q '^# apt-get install .*python3-venv' "$ROOT/bindings/python/README.md"
-    (cd clone && bash -ec "$(sed -n 's/^\$ //p' bindings/python/README.md)")
+    (cd clone && bash -ec "$(sed -n '/^## Install/,/^## /s/^\$ //p' bindings/python/README.md)")
     [ -z "$(git -C clone status --porcelain)" ]
     rm -rf clone/* # leaves .venv
     examples_run clone/.venv/bin

@@ -130,11 +130,10 @@ const IMPORT_COMMIT = ["{ FailOpen }", "{ FailOpen, commit }"];
 
 describe("a README's commit writes only once", OPTIONS, () =>
 {
-    const [python, node] = ["bindings/python/README.md", "bindings/node/README.md"];
+    const node = "bindings/node/README.md";
     const programs = {
         "first.py": block("README.md", "import ddblock") + block("README.md", "held.commit"),
         "first.mjs": edit(block("README.md", "withLock"), IMPORT_COMMIT, [/(?=\}\);\n$)/, block("README.md", "await commit")]),
-        "package.py": block(python, "import ddblock") + block(python, "held.commit"),
         "package.mjs": edit(block(node, "withLock"), IMPORT_COMMIT) + block(node, "await commit")
     };
 
@@ -150,7 +149,7 @@ describe("a README's commit writes only once", OPTIONS, () =>
     }
 });
 
-for (const [file, text] of [["sale.py", "held.commit"], ["sale.mjs", "{ FailOpen, commit }"]])
+for (const [file, text] of [["sale.mjs", "{ FailOpen, commit }"]])
 {
     test(`fencing.md: ${file} counts its order once, and the table refuses its late commit`, OPTIONS, async t =>
     {
@@ -172,6 +171,29 @@ for (const [file, text] of [["sale.py", "held.commit"], ["sale.mjs", "{ FailOpen
         assert.strictEqual(await reader.cents(), 1000);
     });
 }
+
+test("Python's guide reserves each order once, and repeats a read that conflicts", OPTIONS, async t =>
+{
+    const guide = "bindings/python/README.md";
+    const reader = await Reader.create(t);
+    let conflicts = 3;
+    const proxy = await tap(t, ENDPOINT, (operation, parameters, send) =>
+        (operation === "TransactGetItems" && conflicts-- > 0 ? CONFLICT : send(parameters)));
+
+    for (const line of block(guide, "$ export").split("\n"))
+    {
+        assert.ok(block("README.md", "$ export").includes(line), `the reader has not typed ${line}`);
+    }
+    reader.env.AWS_ENDPOINT_URL_DYNAMODB = proxy.env.AWS_ENDPOINT_URL_DYNAMODB;
+    reader.env.PATH = `${ROOT}/build/venv/test/bin:${reader.env.PATH}`; /* It has boto3. */
+    assert.strictEqual(await reader.runs("first.py", block(guide, "invoice")), "token 1\n");
+    reader.saves("stock.py", block(guide, "# stock.py"));
+    for (const [, command, shown] of block(guide, "python3 stock.py").matchAll(/^\$ (.*)\n(.*\n)/gm))
+    {
+        assert.strictEqual(await reader.types(command), shown);
+    }
+    assert.strictEqual(await reader.types("python3 stock.py 43 kettle && python3 stock.py 44 kettle"), "reserved\nsold out\n");
+});
 
 test("jobs.md: a job that dies after its commit charges only once", OPTIONS, async t =>
 {

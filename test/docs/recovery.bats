@@ -53,9 +53,10 @@ PYTHON
     compile c++ first_lock_cpp.cpp <"$ROOT/examples/first_lock.cpp"
     block docs/cpp.md try_acquire cpp | compile c++ once.cpp
     block bindings/node/README.md withLock js >first.mjs
-    for name in invoice once_per try_acquire; do
-        block bindings/python/README.md $name python
-    done >readme.py
+    block bindings/python/README.md invoice python >readme.py
+    for name in once_per try_acquire; do
+        block docs/python-details.md $name python
+    done >>readme.py
 
     recovers '"backup"' ./first_lock
     recovers '"report"' ./threads

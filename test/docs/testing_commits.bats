@@ -51,14 +51,14 @@ settings() {
     diff <(page ministack sh | settings) <(settings <"$ROOT/scripts/ministack.sh")
 }
 
-@test "Python's tests pass, and notice a receipt that is never refused" {
+@test "the tests in Python's guide pass, and notice a receipt that is never found" {
     export PYTHONPATH=$RELEASE_BUILD/bindings/python PATH=$ROOT/build/venv/test/bin:$PATH
     page '^# conftest.py, for an emulator' python >conftest.py
-    page '^# payments.py' python >payments.py
-    page '^# test_payments.py' python >test_payments.py
+    block bindings/python/README.md '^# stock.py' python >stock.py
+    block bindings/python/README.md '^# test_stock.py' python >test_stock.py
     run -0 pytest
     [[ $output == *' 3 passed'* ]]
-    sed -i 's/attribute_not_exists(id)/attribute_not_exists(misspelt)/' payments.py
+    sed -i 's/"id": f"order#/"id": f"misspelt#/' stock.py
     run -1 pytest
     [[ $output == *' 1 failed, 2 passed'* ]]
 }

@@ -131,7 +131,7 @@ const LIBRARY_RECIPES = {
         diesOfSigterm: true
     },
     "python-daily": {
-        build: () => python(edit(block("bindings/python/README.md", "once_per"),
+        build: () => python(edit(block("docs/python-details.md", "once_per"),
             [/(?<=^report\("sales"\))[^]*/m, ""], [/(\S+\.check)\(\)/, "work($1)"])),
         diesOfSigterm: true, skipsIfDone: true
     },

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import subprocess
 import time
+from pathlib import Path
 from typing import Any, Callable
 
 import ddblock
@@ -19,6 +20,12 @@ BROKEN_PROMISE = "BROKEN PROMISE"
 def tool(*arguments: str) -> str:
     command = [os.environ["DDBLOCK"], *arguments]
     return subprocess.check_output(command, text=True, timeout=PATIENCE)
+
+
+def block(page: str, beginning: str) -> str:
+    """Returns the page's block of Python that begins in this way."""
+    rest = Path(ROOT, page).read_text().split(f"```python\n{beginning}")[1]
+    return beginning + rest.split("```")[0]
 
 
 def eventually(condition: Callable[[], Any]) -> Any:
