@@ -37,6 +37,10 @@ const DRIVERS = {
     "Node.js": [process.execPath, path.join(__dirname, "drivers/driver.js")]
 };
 
+/* Only the scenarios of commits have this column, since it lacks many other features. */
+const FALLBACK = "Node.js without the addon";
+const FALLBACK_DRIVER = [process.execPath, path.join(__dirname, "drivers/driver.js"), "--fallback"];
+
 const ENVIRONMENT = {
     DDBLOCK,
     DDBLOCK_NODE_PACKAGE: path.join(RELEASE_BUILD, "bindings/node"),
@@ -69,7 +73,7 @@ class Actor
     /* The process is killed at the end of the test t. */
     constructor(t, language, names, options)
     {
-        const [program, ...words] = DRIVERS[language];
+        const [program, ...words] = language === FALLBACK ? FALLBACK_DRIVER : DRIVERS[language];
         const child = spawn(program, [...words, ...names], { env: { ...ENVIRONMENT, ...options } });
 
         this.language = language;
@@ -196,4 +200,4 @@ class Actor
     }
 }
 
-module.exports = { Actor, CLASSES, LANGUAGES: Object.keys(DRIVERS) };
+module.exports = { Actor, CLASSES, FALLBACK, LANGUAGES: Object.keys(DRIVERS) };

@@ -3,12 +3,13 @@
 
 const assert = require("assert");
 
-const { CLASSES } = require("./actor.js");
+const { CLASSES, FALLBACK } = require("./actor.js");
 const { scenario } = require("./stage.js");
 const { assertPromise } = require("../support/promise");
 const { errorReply } = require("../support/wiretap");
 
 const LIBRARIES = { stores: ["table"], languages: ["C", "C++", "Python", "Node.js"] };
+const WITH_FALLBACK = { ...LIBRARIES, languages: [...LIBRARIES.languages, FALLBACK] };
 const TIMEOUT_MS = 60000;
 
 /* How a program tells the outcomes apart, besides the status. */
@@ -16,6 +17,8 @@ const KINDS = {
     Python: { LOST: "LockLost", CANCELLED: "ConditionFailed", IN_DOUBT: "CommitInDoubt", INVALID: "InvalidArgument" },
     "Node.js": { LOST: "LockLost", CANCELLED: "TransactionCanceledException", IN_DOUBT: "CommitInDoubt" }
 };
+
+KINDS[FALLBACK] = KINDS["Node.js"];
 
 /* What can become of an attempt. */
 const arrives = send => send();
@@ -49,6 +52,7 @@ const WHILE_HELD = {
     "a failed condition": { more: failingCheck, attempts: [arrives], status: "CANCELLED" },
     "throttled, then a failed condition": { more: failingCheck, attempts: [isThrottled, arrives], status: "CANCELLED" },
     "throttled until the timeout": { timeoutMs: 5000, attempts: [isThrottled], status: "THROTTLED" },
+    "conflicts until the timeout": { timeoutMs: 3000, attempts: [conflicts], status: "UNAVAILABLE" },
     "denied": { attempts: [isDenied], status: "DENIED", words: /AccessDenied/ },
     "a missing table": { more: () => checks("missing", 1), attempts: [arrives], status: "INVALID", words: /missing/ },
     "100 items with the fences": { more: (table, fences) => checks(table, 99 - fences), attempts: [arrives], status: "OK", writes: 1 },
@@ -141,7 +145,7 @@ const HOLDERS = {
 
 for (const [title, [options, lost, rows]] of Object.entries(HOLDERS))
 {
-    scenario(`commits under ${title}`, LIBRARIES, async (stage, language) =>
+    scenario(`commits under ${title}`, options.exclusive ? LIBRARIES : WITH_FALLBACK, async (stage, language) =>
     {
         const committer = await new Committer().start(stage, language, options);
         const losesReplyAndLock = send => send().then(() => stage.operate("break", "--yes", "--if-token", "1", lost)).then(() => null);
@@ -155,7 +159,7 @@ for (const [title, [options, lost, rows]] of Object.entries(HOLDERS))
     });
 }
 
-scenario("a lock in a file, or a fail-closed one, cannot commit", { languages: LIBRARIES.languages }, async (stage, language) =>
+async function cannotCommit(stage, language)
 {
     const failClosed = { fail_closed: 1, lease: undefined, heartbeat: undefined, poll: undefined };
     const holder = await stage.holder(language, stage.store === "table" ? failClosed : {});
@@ -164,4 +168,7 @@ scenario("a lock in a file, or a fail-closed one, cannot commit", { languages: L
     assert.equal(status, "INVALID", details);
     assert.match(details, stage.store === "table" ? /closed/i : /file/);
     await holder.finish();
-});
+}
+
+scenario("a lock in a file cannot commit", { ...LIBRARIES, stores: ["file"] }, cannotCommit);
+scenario("a fail-closed lock cannot commit", WITH_FALLBACK, cannotCommit);

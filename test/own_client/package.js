@@ -11,20 +11,41 @@ const { ROOT } = require("../support/tool.js");
 const LIB = path.join(ROOT, "bindings", "node", "lib");
 const START_UNIX_MS = Date.UTC(2030, 0);
 
-/** @typedef {{ clock: import("./clock.js").Clock, random: () => number }} Host */
+/** @typedef {object} Host
+ * @property {import("./clock.js").Clock} clock
+ * @property {() => number} random
+ * @property {number} [wallAheadMs] how far the wall clock has jumped
+ * @property {boolean} [isStopped] both clocks stand still, although timers fire */
 /** @typedef {{ file: string, from: string, to: string }} Change replaces a text that occurs once in a file of lib/ */
 
 /** Returns what the package sees instead of Node's globals.
  * @param {Host} host */
 function globalsOf(host)
 {
+    const now = () => (host.isStopped ? 0 : host.clock.nowMs);
+
     return {
         setTimeout: (run, ms) => host.clock.setTimeout(run, ms),
         clearTimeout: timer => host.clock.clearTimeout(timer),
-        performance: { now: () => host.clock.nowMs },
-        Date: { now: () => START_UNIX_MS + Math.ceil(host.clock.nowMs) },
+        performance: { now },
+        Date: { now: () => START_UNIX_MS + Math.ceil(now()) + (host.wallAheadMs ?? 0) },
         Math: Object.create(Math, { random: { value: () => host.random() } }),
-        process: Object.create(process, { emitWarning: { value: () => {} } })
+        process: Object.create(process, { emitWarning: { value: () => {} }, platform: { value: "darwin" } }) /* It loads no addon. */
+    };
+}
+
+/** Returns what the package sees instead of lib/real-time.js.
+ * @param {Host} host */
+function realTimeOf(host)
+{
+    return {
+        nextEvent: () => Promise.resolve(),
+        startTimer(run, ms)
+        {
+            const timer = host.clock.setTimeout(run, ms);
+
+            return () => host.clock.clearTimeout(timer);
+        }
     };
 }
 
@@ -48,11 +69,11 @@ function sourceOf(file, change)
 function loadPackage(host, change)
 {
     const globals = globalsOf(host);
-    const modules = new Map();
+    const modules = new Map([[path.join(LIB, "real-time.js"), { exports: realTimeOf(host) }]]);
 
     function load(directory, name)
     {
-        if (name === "timers")
+        if (name === "timers" || name === "perf_hooks")
         {
             return globals;
         }

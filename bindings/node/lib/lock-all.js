@@ -90,4 +90,4 @@ async function acquireAll(ids, { signal, waitMs, ...options }, { acquire, keyOf,
     }
 }
 
-module.exports = { acquireAll };
+module.exports = { GROUP_MAX, acquireAll };

@@ -85,6 +85,19 @@ function renew(lock, guid, newGuid)
     };
 }
 
+/* Like renew, with a condition that the npm package lacks. A release keeps the guid, so a heartbeat that arrives after it
+ * would otherwise revive the lock. A lock whose own lease is as short as a released one cannot have the condition. */
+function renewUnlessReleased(lock, guid, newGuid)
+{
+    const request = renew(lock, guid, newGuid);
+
+    return lock.leaseDurationMs > RELEASED_LEASE_MS ? {
+        ...request,
+        ConditionExpression: `${request.ConditionExpression} and leaseDurationMs > :released`,
+        ExpressionAttributeValues: { ...request.ExpressionAttributeValues, ":released": RELEASED_LEASE_MS }
+    } : request;
+}
+
 /* Returns the put request that releases a fail-open lock. It ends the lease, and keeps the item for its token. */
 function release(lock, guid)
 {
@@ -110,4 +123,4 @@ function fence(lock, token)
     };
 }
 
-module.exports = { RELEASED_LEASE_MS, acquire, fence, keyOf, look, release, remove, renew };
+module.exports = { RELEASED_LEASE_MS, acquire, fence, keyOf, look, release, remove, renew, renewUnlessReleased };

@@ -55,6 +55,14 @@ const ROWS = {
         builder: "renew", lock: OPEN, more: [GUID, NEW_GUID], send: put,
         appliedIn: WITH_OUR_GUID, leaves: () => ({ ...OPEN, guid: NEW_GUID })
     },
+    "a heartbeat through an SDK": {
+        builder: "renewUnlessReleased", lock: OPEN, more: [GUID, NEW_GUID], send: put,
+        appliedIn: [...HELD, "another token under our guid"], leaves: () => ({ ...OPEN, guid: NEW_GUID })
+    },
+    "a heartbeat through an SDK, with a lease of 1 ms": {
+        builder: "renewUnlessReleased", lock: { ...OPEN, leaseDurationMs: 1 }, more: [GUID, NEW_GUID], send: put,
+        appliedIn: WITH_OUR_GUID, leaves: () => ({ ...STATES.released, guid: NEW_GUID })
+    },
     "a release": {
         builder: "release", lock: OPEN, more: [GUID], send: put,
         appliedIn: WITH_OUR_GUID, leaves: () => STATES.released

@@ -5,6 +5,7 @@ const readline = require("readline");
 const { commit, FailClosed, FailOpen, fileStore } = require(process.env.DDBLOCK_NODE_PACKAGE);
 
 const { env } = process;
+const isFallback = process.argv[2] === "--fallback";
 const WORK_FAILED = new Error("the work has failed");
 
 /* { option: variable } becomes { option: value }, for the variables that are set. */
@@ -14,9 +15,18 @@ function given(variables, convert = text => (text === "forever" ? Infinity : Num
         .filter(([, name]) => name in env).map(([option, name]) => [option, convert(env[name])]));
 }
 
+/* Returns a client of the SDK, and pretends to be on a system without the addon. */
+function prepareFallback()
+{
+    const { DynamoDB } = require("../../../bindings/node/test/node_modules/@aws-sdk/client-dynamodb");
+
+    Object.defineProperty(process, "platform", { value: "darwin" });
+    return new DynamoDB({ endpoint: env.AWS_ENDPOINT_URL_DYNAMODB });
+}
+
 function openClient()
 {
-    const place = env.file ? { store: fileStore(env.file) } : { dynamodb: {}, lockTable: env.table };
+    const place = env.file ? { store: fileStore(env.file) } : { dynamodb: isFallback ? prepareFallback() : {}, lockTable: env.table };
     const config = { ...place, partitionKey: env.partition_key, owner: env.owner };
 
     return env.fail_closed
@@ -100,5 +110,5 @@ function explanation(error)
     return (error.originalError ?? error).message;
 }
 
-hold(process.argv.slice(2)).catch(error => (error === WORK_FAILED ? undefined : error)).then(error =>
+hold(process.argv.slice(isFallback ? 3 : 2)).catch(error => (error === WORK_FAILED ? undefined : error)).then(error =>
     console.log(error ? `end ${error.status} ${Number(error.retryable)} ${explanation(error)}` : "end OK 0 "));

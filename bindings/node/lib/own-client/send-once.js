@@ -1,0 +1,104 @@
+/* send-once.js - sends a transaction through the program's SDK client, and lets nothing repeat it.
+ *
+ * A repeat, by the SDK or by the program's middleware, reports only its own answer. That can be a refusal although the first
+ * request was applied. So a hook just above the HTTP client lets one request pass, and only that request's reply counts as a
+ * refusal. The hook belongs to the request, so the program's own requests keep their retries. */
+"use strict";
+
+const { text } = require("stream/consumers");
+
+const { errorOf } = require("../errors.js");
+const { isSdk2, serviceOf } = require("../place.js");
+const { resultOfSdk2, senderOf } = require("./fallback.js");
+
+/** @typedef {{ httpStatus: number, body: string }} Refusal any reply but a success */
+/** @typedef {(service: any, input: object, abortSignal: AbortSignal, admit: () => void) => Promise<Refusal | undefined>} Send */
+
+/** Our listeners run after the SDK's. An exception in "sign" skips the sending, which abort() does not do while the request
+ * waits for credentials (lib/request.js in aws-sdk).
+ * @type {Send} */
+async function sendInSdk2(service, input, abortSignal, admit)
+{
+    const request = service.transactWriteItems(input)
+        .on("sign", admit)
+        .on("retry", response => { response.error.retryable = false; });
+
+    try
+    {
+        await resultOfSdk2(request, { abortSignal });
+        return undefined;
+    }
+    catch (error)
+    {
+        const { statusCode, body } = request.response.httpResponse;
+
+        if (statusCode === undefined)
+        {
+            throw error;
+        }
+        return { httpStatus: statusCode, body: String(body) };
+    }
+}
+
+/** A command's middleware with the last step and the lowest priority runs below all of the client's (sort and concat in
+ * MiddlewareStack.js of @smithy/core).
+ * @type {Send} */
+function sendInSdk3(service, input, abortSignal, admit)
+{
+    return new Promise((resolve, reject) =>
+    {
+        const hook = next => async args =>
+        {
+            try
+            {
+                admit();
+                const result = await next(args);
+
+                if (result.response.statusCode === 200)
+                {
+                    return result;
+                }
+                resolve({ httpStatus: result.response.statusCode, body: await text(result.response.body) });
+            }
+            catch (error)
+            {
+                reject(error);
+            }
+            /* The SDK does not retry after this error, and so keeps its quota of retries for the heartbeats. */
+            throw new Error("an attempt of ddblock's commit has failed");
+        };
+
+        function send(command, options)
+        {
+            command.middlewareStack.add(hook, { step: "deserialize", priority: "low" });
+            return service.send(command, options);
+        }
+
+        /* The class DynamoDB makes the command itself, and passes it to this.send. A program's wrapper may swallow an
+         * error, so a success needs its HTTP status. */
+        senderOf(Object.create(service, { send: { value: send } }))("transactWriteItems", input, { abortSignal })
+            .then(output => (output?.$metadata?.httpStatusCode === 200 ? resolve(undefined)
+                : reject(errorOf("IN_DOUBT", "the client's result has no HTTP status", "MissingReply"))), reject);
+    });
+}
+
+/** Resolves to undefined if the transaction was applied, or to any other reply. Rejects if there is no reply to rely on.
+ * isInTime is asked once the request is signed, since the credentials can take any time.
+ * @type {(dynamodb: object, input: object, abortSignal: AbortSignal, isInTime: () => boolean) => Promise<Refusal | undefined>} */
+function sendOnce(dynamodb, input, abortSignal, isInTime)
+{
+    const service = serviceOf(dynamodb);
+    let requestCount = 0;
+
+    function admit()
+    {
+        if (++requestCount > 1 || !isInTime())
+        {
+            throw errorOf("CANCELLED", "an attempt of ddblock's commit must not be sent again, or late");
+        }
+    }
+
+    return (isSdk2(service) ? sendInSdk2 : sendInSdk3)(service, input, abortSignal, admit);
+}
+
+module.exports = { sendOnce };

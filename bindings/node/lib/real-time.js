@@ -1,0 +1,38 @@
+/* real-time.js - the waits of a commit, which must end even in a test that fakes the timers.
+ *
+ * node:test and sinon also replace the functions of the module "timers" (mock_timers.js in Node.js, and install in
+ * @sinonjs/fake-timers). If they do so before this package is loaded, it never sees the real ones. */
+"use strict";
+
+const { MessageChannel } = require("worker_threads");
+
+/** Like setTimeout, but returns a function that cancels the timer.
+ * @type {(callback: () => void, ms: number) => () => void} */
+function startTimer(callback, ms)
+{
+    const cell = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+    const { port1 } = new MessageChannel();
+
+    port1.ref(); /* Atomics.waitAsync does not keep the process alive, but this port does. */
+    Promise.resolve(Atomics.waitAsync(cell, 0, 0, ms).value).then(result =>
+    {
+        port1.close();
+        if (result === "timed-out")
+        {
+            callback();
+        }
+    });
+    return () => { Atomics.notify(cell, 0); };
+}
+
+/** Resolves after all the promises that need no further event have settled.
+ * @returns {Promise<void>} */
+function nextEvent()
+{
+    const { port1, port2 } = new MessageChannel();
+
+    port2.postMessage(undefined);
+    return new Promise(resolve => port1.once("message", resolve)).then(() => port1.close());
+}
+
+module.exports = { nextEvent, startTimer };
