@@ -11,7 +11,7 @@ const { describe, test } = require("node:test");
 
 const { block, edit, excerpt } = require("../recipes/build");
 const { RELEASE_BUILD, ROOT, start } = require("../support/tool");
-const { errorReply, tap } = require("../support/wiretap");
+const { tap } = require("../support/wiretap");
 
 const ENDPOINT = process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT;
 const OPTIONS = { skip: !ENDPOINT && "DDBLOCK_TEST_DYNAMODB_ENDPOINT is not set" };
