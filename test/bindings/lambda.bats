@@ -15,8 +15,8 @@ setup() {
     # A separate access key has separate tables.
     export AWS_ACCESS_KEY_ID="LAMBDA$RANDOM$RANDOM" AWS_ENDPOINT_URL_DYNAMODB=$DDBLOCK_TEST_DYNAMODB_ENDPOINT
     "$DDBLOCK" table create locks
-    mkdir node_modules
-    ln -s "$ROOT/bindings/node/test/node_modules/@aws-sdk" node_modules/
+    mkdir modules # There is no SDK, so the function cannot load one.
+    ln -s "$DDBLOCK_NODE_PACKAGE" modules/ddblock
     block js >handler.js
     block python >handler.py
     # The work returns its token, or is killed in the middle.
@@ -48,8 +48,6 @@ recovers() {
 }
 
 @test "Node.js: a cold start gets the lock of a killed invocation" {
-    mkdir modules
-    ln -s "$DDBLOCK_NODE_PACKAGE" modules/ddblock
     recovers in_node
 }
 
@@ -57,13 +55,42 @@ recovers() {
     recovers in_python
 }
 
-@test "bundles, with and without the addon" {
-    local tools=$ROOT/bindings/node/test/node_modules/.bin token=1
-    mkdir modules
-    ln -s "$DDBLOCK_NODE_PACKAGE" modules/ddblock
-    PATH=$tools:$PATH
+# packed_and_started DATE: gives the function's files that date, as a packer might, and prints where each module's code comes from.
+packed_and_started() {
+    find function -exec touch --date "$1" {} +
+    with_addon env -C function python3 -B -v -c 'import handler' 2>&1 | grep '^# code object from .*/function/'
+}
+
+@test "Python: after the page's command, a cold start compiles nothing, whatever the files' dates" {
+    unset PYTHONPYCACHEPREFIX
+    mkdir function
+    cp -rL "$BUILD/bindings/python/ddblock" handler.py orders.py function/
+    python3 -m compileall -f -q --invalidation-mode timestamp function # as pip does
+    packed_and_started 1980-01-01 | grep '/ddblock/__init__\.py$'
+    python3 -m compileall -q --invalidation-mode timestamp function
+    eval "$(grep -o 'python -m compileall[^`]*' "$ROOT/docs/lambda.md" | sed 's/^python/python3/; s/DIRECTORY/function/')"
+    packed_and_started 1981-01-01 >loaded
+    run -1 grep '\.py$' loaded
+}
+
+@test "a bundle that includes ddblock needs the SDK's client, and then locks and commits" {
+    local token=1
+    PATH=$ROOT/bindings/node/test/node_modules/.bin:$PATH
     esbuild handler.js --bundle --platform=node --external:ddblock --outfile=dist/handler.js --log-level=error
     [ "$(NODE_PATH=modules with_addon invoked dist/handler.js)" = 1 ]
+    NODE_PATH=modules esbuild handler.js --bundle --platform=node --outfile=whole/no-sdk.js --log-level=warning
+    run -1 invoked whole/no-sdk.js
+    [[ $output == *"--external:ddblock"* ]]
+
+    mkdir node_modules
+    ln -s "$ROOT/bindings/node/test/node_modules/@aws-sdk" node_modules/
+    sed -i 's|dynamodb: {}|dynamodb: new (require("@aws-sdk/client-dynamodb").DynamoDBClient)({})|; s/lock.fencingToken/lock/' handler.js
+    cat >orders.js <<'JS'
+exports.ship = async (order, lock) => {
+    await require("ddblock").commit(lock, [{ Put: { TableName: "locks", Item: { id: { S: `shipped-${order}` } } } }]);
+    return lock.fencingToken;
+};
+JS
     NODE_PATH=modules esbuild handler.js --bundle --platform=node --outfile=whole/esbuild.js --log-level=warning
     cat >webpack.config.js <<JS
 const webpack = require("$ROOT/bindings/node/test/node_modules/webpack");
