@@ -42,7 +42,7 @@ TEST(a_change_of_tags_succeeds_without_a_body_but_not_with_any_reply)
 
 #define PUT_ORDER "{\"Put\":{\"TableName\":\"%s\",\"Item\":{\"id\":{\"S\":\"order\"}}}}"
 
-TEST_ON_MAIN_EMULATOR(only_a_commit_mentions_the_fence_if_an_item_is_used_twice)
+TEST_ON_MAIN_EMULATOR(only_a_commit_to_the_locks_item_blames_the_fence)
 {
     struct table table;
     char json[512];
@@ -57,6 +57,12 @@ TEST_ON_MAIN_EMULATOR(only_a_commit_mentions_the_fence_if_an_item_is_used_twice)
 
     snprintf(json, sizeof(json), "{\"TransactItems\":[" PUT_ORDER "," PUT_ORDER "]}", table.name,
              table.name);
+    assert_int_equal(ddblock_release(call.lock, NULL), DDBLOCK_OK);
+    assert_int_equal(ddblock_acquire_named(call.client, "other", TIMEOUT_MS, &call.lock, NULL),
+                     DDBLOCK_OK);
+    checked_call_expect(&call, DDBLOCK_INVALID, "multiple operations on one item");
+    assert_lacks(call.error.message, "fence");
+
     call.operation = "TransactWriteItems";
     checked_call_expect(&call, DDBLOCK_INVALID, "multiple operations on one item");
     assert_lacks(call.error.message, "fence");
