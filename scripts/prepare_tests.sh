@@ -43,6 +43,7 @@ prepare() {
 # shellcheck disable=SC2046
 install_for_long_tests() {
     install_packages $(missing_for_long_tests)
+    install_npm_packages bindings/node/test/orms
     install_python_packages awscli
     install_python_packages frameworks
     install_python_packages bench # for python_dynamodb_lock

@@ -1,38 +1,55 @@
-/* items.js - converts between the typed values of the SDK's DynamoDB client and DynamoDB's JSON.
+/* items.js - converts between the items of a commit and DynamoDB's JSON.
  *
  * Each converter takes a value and its path, such as items[0].Put.Item, and returns what is sent. An error names the path,
  * but never the value, which may be secret. As in the SDK's types, a member that is undefined counts as absent. */
 "use strict";
 
+const { isAnyArrayBuffer, isMap } = require("util").types;
+
 const { mapValues } = require("./attributes.js");
 const { errorOf } = require("./errors.js");
+
+/** @typedef {(value: any, path: string) => unknown} Converter */
 
 /* DynamoDB nests attributes up to 32 levels deep (Developer Guide, "Constraints in Amazon DynamoDB"). The bound also ends
  * the conversion of a value that contains itself. */
 const NESTING_MAX = 32;
 
-const SCALAR_TYPES = new Map([["S", "string"], ["N", "string"], ["BOOL", "boolean"], ["NULL", "boolean"]]);
-const SET_ELEMENTS = new Map([["SS", "S"], ["NS", "N"], ["BS", "B"]]);
+/* The converters for the content of each type. Maps and lists also get the converter for their elements. */
+const TYPES = {
+    S: textOf, N: textOf, B: base64Of, BOOL: booleanOf, NULL: booleanOf, M: recordOf, L: listOf,
+    SS: (set, path) => listOf(set, path, textOf),
+    NS: (set, path) => listOf(set, path, textOf),
+    BS: (set, path) => listOf(set, path, base64Of)
+};
 
-const COMMON_MEMBERS = {
-    TableName: textOf,
+/* The members of each action, with their converters (API reference, TransactWriteItem). */
+const REQUIRED = {
+    ConditionCheck: { ConditionExpression: textOf, Key: valuesOf, TableName: textOf },
+    Delete: { Key: valuesOf, TableName: textOf },
+    Put: { Item: valuesOf, TableName: textOf },
+    Update: { Key: valuesOf, TableName: textOf, UpdateExpression: textOf }
+};
+const OPTIONAL = {
     ConditionExpression: textOf,
     ExpressionAttributeNames: (names, path) => recordOf(names, path, textOf),
     ExpressionAttributeValues: valuesOf,
     ReturnValuesOnConditionCheckFailure: textOf
 };
 
-/* The members of each action, with their converters (API reference, TransactWriteItem). */
-const ACTIONS = {
-    ConditionCheck: { Key: valuesOf, ...COMMON_MEMBERS },
-    Delete: { Key: valuesOf, ...COMMON_MEMBERS },
-    Put: { Item: valuesOf, ...COMMON_MEMBERS },
-    Update: { Key: valuesOf, UpdateExpression: textOf, ...COMMON_MEMBERS }
-};
-
 /* DynamoDB-Toolbox adds the first of these to an item, and OneTable the others to an action. None affects what is
  * written, and the SDK drops them too. */
 const IGNORED = ["ToolboxItem", "ReturnValues", "ReturnConsumedCapacity", "ReturnItemCollectionMetrics"];
+
+/* What to do about each kind of value that SDK 3 refuses (convertToAttr in @aws-sdk/util-dynamodb). Its own advice for a
+ * Date, convertClassInstanceToMap, would store an empty map. */
+const PLAIN_REMEDIES = new Map([
+    ["undefined", "Leave it out, or pass { marshall: item => marshall(item, { removeUndefinedValues: true }) }"],
+    ["number", "Use a finite number, or a BigInt if it is beyond Number.MAX_SAFE_INTEGER"],
+    ["Date", "Use its toISOString() or getTime()"],
+    ["Set", "A set needs at least one element, and can have only strings, only numbers or only buffers"]
+]);
+const PLAIN_REMEDY = "Use plain data, or pass your DocumentClient's options: { marshall: item => marshall(item, marshallOptions) }";
 
 /** False for objects such as a Map or a Date, which would look empty.
  * @param {unknown} value */
@@ -47,105 +64,174 @@ function namesIn(record)
     return Object.keys(record).filter(name => record[name] !== undefined);
 }
 
-/** Returns the name of a record's only member, or "" for anything else.
- * @param {any} value */
-function onlyName(value)
+/** Returns the name of a value's type or class.
+ * @type {(value: unknown) => string} */
+function kindOf(value)
 {
-    const names = isRecord(value) ? namesIn(value) : [];
-
-    return names.length === 1 ? names[0] : "";
+    if (value === null)
+    {
+        return "null";
+    }
+    return typeof value === "object" ? Object.getPrototypeOf(value)?.constructor?.name || "Object" : typeof value;
 }
 
-/** @type {(value: unknown, path: string) => string} */
+/** @type {(path: string, wanted: string, value: any, remedy?: string, found?: string) => Error} */
+function wrongValue(path, wanted, value, remedy, found = kindOf(value))
+{
+    const advice = typeof value?.then === "function" ? "Await it first" : remedy;
+
+    return errorOf("INVALID", `${path} must be ${wanted}, not ${found}${advice ? `. ${advice}` : ""}`);
+}
+
+/** @type {(path: string, depth: number) => void} */
+function checkDepth(path, depth)
+{
+    if (depth > NESTING_MAX)
+    {
+        throw errorOf("INVALID", `${path} is nested more than ${NESTING_MAX} levels deep, or contains itself. Store it as a JSON string`);
+    }
+}
+
+/** @type {Converter} */
 function textOf(value, path)
 {
     if (typeof value !== "string")
     {
-        throw errorOf("INVALID", `${path} must be a string`);
+        throw wrongValue(path, "a string", value);
+    }
+    if (/\p{Surrogate}/u.test(value)) /* With the flag u, a pair is one character, and does not match. */
+    {
+        throw wrongValue(path, "valid Unicode", value, "Cut text between characters, or store it as bytes",
+            "a string with a lone surrogate, such as half an emoji");
     }
     return value;
 }
 
-/** @type {(record: unknown, path: string, convert: (value: unknown, path: string) => unknown) => object} */
+/** @type {Converter} */
+function booleanOf(value, path)
+{
+    if (typeof value !== "boolean")
+    {
+        throw wrongValue(path, "a boolean", value);
+    }
+    return value;
+}
+
+/** A string is refused, since SDK 3.810 takes it as text, and 3.1189 as base64. A Blob cannot be read at once.
+ * @type {Converter} */
+function base64Of(value, path)
+{
+    const view = isAnyArrayBuffer(value) ? new Uint8Array(value) : value;
+
+    if (!ArrayBuffer.isView(view))
+    {
+        throw wrongValue(path, "a Buffer, a typed array or an ArrayBuffer", value);
+    }
+    return Buffer.from(view.buffer, view.byteOffset, view.byteLength).toString("base64");
+}
+
+/** @type {(list: unknown, path: string, convert: Converter) => unknown[]} */
+function listOf(list, path, convert)
+{
+    if (!Array.isArray(list))
+    {
+        throw wrongValue(path, "an array", list);
+    }
+    return Array.from(list, (element, i) => convert(element, `${path}[${i}]`));
+}
+
+/** @type {(record: unknown, path: string, convert: Converter) => object} */
 function recordOf(record, path, convert)
 {
     if (!isRecord(record))
     {
-        throw errorOf("INVALID", `${path} must be a plain object`);
+        throw wrongValue(path, "an object", record);
     }
-    return mapValues(record, (value, name) => convert(value, `${path}.${name}`));
+    return mapValues(record, (value, name) => convert(value, `${path}.${textOf(name, `each key in ${path}`)}`));
 }
 
-/** @type {(type: string, value: unknown, path: string) => unknown} */
-function scalarOf(type, value, path)
+/** If marshall has made the typed value, the paths leave out the types, since the program's own value has none.
+ * @type {(typed: any, path: string, isMarshalled: boolean, depth?: number) => object} */
+function attributeOf(typed, path, isMarshalled, depth = 0)
 {
-    if (typeof value === SCALAR_TYPES.get(type))
+    const names = isRecord(typed) ? namesIn(typed) : [];
+    const [type] = names;
+
+    if (names.length !== 1 || !Object.hasOwn(TYPES, type))
     {
-        return value;
+        const remedy = isMarshalled ? "Pass the SDK's marshall, and leave out values that it does not convert"
+            : "If all your values are plain, as for a DocumentClient, import marshall from @aws-sdk/util-dynamodb, " +
+                "and call commit(lock, items, { marshall })";
+        const keys = names.length === 1 ? "another key" : `${names.length} keys`;
+
+        throw wrongValue(path, 'a typed value, such as { S: "text" } or { N: "1" }', typed, remedy,
+            isRecord(typed) ? `an object with ${keys}` : kindOf(typed));
     }
-    /* A string is refused, since SDK 3.810 takes it as text, and 3.1189 as base64. */
-    if (type === "B" && ArrayBuffer.isView(value))
-    {
-        return Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("base64");
-    }
-    throw errorOf("INVALID", `${path} must be a typed value, such as { S: "text" }, { N: "1" } or { B: buffer }; ` +
-        "for plain values, pass marshall() of @aws-sdk/util-dynamodb as an option: commit(lock, items, { marshall })");
+    const contentPath = isMarshalled ? path : `${path}.${type}`;
+
+    checkDepth(contentPath, depth);
+    return { [type]: TYPES[type](typed[type], contentPath, (each, inner) => attributeOf(each, inner, isMarshalled, depth + 1)) };
 }
 
-/** @type {(typed: any, path: string, depth: number) => object} */
-function attributeOf(typed, path, depth)
+/** Throws an error that names the innermost part of a value that marshall has refused. The SDK's own error is not passed
+ * on, since it has no path, and may quote the value.
+ * @type {(value: any, path: string, marshall: Function, depth?: number) => never} */
+function refusePlain(value, path, marshall, depth = 0)
 {
-    const type = onlyName(typed);
-    const value = typed?.[type];
-    const elementType = SET_ELEMENTS.get(type);
+    const isList = Array.isArray(value);
+    const parts = isMap(value) ? value : Object.entries(isList || isRecord(value) ? value : {});
 
-    if (depth > NESTING_MAX)
+    for (const [name, part] of parts)
     {
-        throw errorOf("INVALID", `${path} is nested more than ${NESTING_MAX} levels deep`);
+        try
+        {
+            marshall({ [String(name)]: part });
+        }
+        catch
+        {
+            const inner = isList ? `${path}[${name}]` : `${path}.${String(name)}`;
+
+            checkDepth(inner, depth);
+            refusePlain(part, inner, marshall, depth + 1);
+        }
     }
-    if (type === "M")
-    {
-        return { M: attributesOf(value, `${path}.M`, depth + 1) };
-    }
-    if (type === "L" && Array.isArray(value))
-    {
-        return { L: Array.from(value, (element, i) => attributeOf(element, `${path}.L[${i}]`, depth + 1)) };
-    }
-    if (elementType !== undefined && Array.isArray(value))
-    {
-        return { [type]: Array.from(value, element => scalarOf(elementType, element, path)) };
-    }
-    return { [type]: scalarOf(type, value, path) };
+    const kind = kindOf(value);
+
+    throw wrongValue(path, "a value that marshall can convert", value, PLAIN_REMEDIES.get(kind) ?? PLAIN_REMEDY,
+        value === undefined ? kind : `this ${kind}`);
 }
 
-/** @type {(attributes: unknown, path: string, depth?: number) => object} */
-function attributesOf(attributes, path, depth = 0)
+/** @type {(values: unknown, path: string, marshall: Function) => object} */
+function marshalled(values, path, marshall)
 {
-    return recordOf(attributes, path, (typed, inner) => attributeOf(typed, inner, depth));
+    /* Unlike marshall, a DocumentClient takes an instance of any class here, and skips its undefined members. */
+    const plain = recordOf(values, path, value => value);
+    let typed;
+
+    try
+    {
+        /* With convertTopLevelContainer, marshall returns { M: attributes }. A DocumentClient sets that option in the
+         * program's own marshallOptions at its first request (DynamoDBDocumentClientCommand in @aws-sdk/lib-dynamodb). */
+        typed = marshall({})?.M === undefined ? marshall(plain) : marshall(plain).M;
+    }
+    catch
+    {
+        refusePlain(plain, path, marshall);
+    }
+    if (!isRecord(typed))
+    {
+        throw errorOf("INVALID", `marshall must return an object for ${path}, not ${kindOf(typed)}. Pass the SDK's marshall`);
+    }
+    return typed;
 }
 
 /** Converts an Item, a Key or ExpressionAttributeValues, whose values are plain if the program has passed marshall.
  * @type {(values: unknown, path: string, marshall?: Function) => object} */
 function valuesOf(values, path, marshall)
 {
-    if (marshall === undefined)
-    {
-        return attributesOf(values, path);
-    }
-    /* Unlike marshall, a DocumentClient takes an instance of any class here, and skips its undefined members. */
-    const plain = recordOf(values, path, value => value);
+    const typed = marshall === undefined ? values : marshalled(values, path, marshall);
 
-    try
-    {
-        /* With convertTopLevelContainer, marshall returns { M: attributes }. A DocumentClient sets that option in the
-         * program's own marshallOptions at its first request (DynamoDBDocumentClientCommand in @aws-sdk/lib-dynamodb). */
-        return attributesOf(marshall({}).M === undefined ? marshall(plain) : marshall(plain).M, path);
-    }
-    catch (cause)
-    {
-        throw Object.assign(errorOf("INVALID", `marshall cannot convert ${path}: see this error's cause. ` +
-            "To give it options, pass { marshall: item => marshall(item, marshallOptions) }"), { cause });
-    }
+    return recordOf(typed, path, (each, inner) => attributeOf(each, inner, marshall !== undefined));
 }
 
 /** @param {object} record */
@@ -155,15 +241,21 @@ function membersIn(record)
 }
 
 /** A condition must never be dropped. So unknown members are refused, and known ones are read even if they are inherited.
- * @type {(members: object, path: string, converters: object, marshall?: Function) => object} */
-function membersOf(members, path, converters, marshall)
+ * @type {(members: object, path: string, required: object, marshall?: Function) => object} */
+function membersOf(members, path, required, marshall)
 {
+    const converters = { ...required, ...OPTIONAL };
     const unknown = membersIn(members).find(name => !Object.hasOwn(converters, name));
+    const missing = Object.keys(required).filter(name => members[name] === undefined);
 
     if (unknown !== undefined)
     {
-        throw errorOf("INVALID", `${JSON.stringify(unknown)} is not a member of ${path}. ` +
-            `The members are ${Object.keys(converters).join(", ")}`);
+        throw errorOf("INVALID", `${path} has the unknown member ${JSON.stringify(unknown)}. ` +
+            `The members are ${Object.keys(converters).sort().join(", ")}`);
+    }
+    if (missing.length > 0)
+    {
+        throw errorOf("INVALID", `${path} lacks ${missing.join(" and ")}. It needs ${Object.keys(required).join(", ")}`);
     }
     return mapValues(converters, (convert, name) =>
         (members[name] === undefined ? undefined : convert(members[name], `${path}.${name}`, marshall)));
@@ -172,26 +264,44 @@ function membersOf(members, path, converters, marshall)
 /** @type {(item: any, path: string, marshall?: Function) => object} */
 function itemOf(item, path, marshall)
 {
-    const names = isRecord(item) ? membersIn(item) : [];
+    const oneAction = "one action, such as { Put: { ... } }";
+
+    if (!isRecord(item))
+    {
+        throw wrongValue(path, `an object with ${oneAction}`, item);
+    }
+    const names = membersIn(item);
     const [action] = names;
 
-    if (names.length !== 1 || !Object.hasOwn(ACTIONS, action) || !isRecord(item[action]))
+    if (names.length !== 1)
     {
-        throw errorOf("INVALID", `${path} must have exactly one of ${Object.keys(ACTIONS).join(", ")}, as in { Put: { ... } }` +
-            (names.length > 1 ? `, and nothing else, but it has ${names.join(", ")}` : ""));
+        throw errorOf("INVALID", `${path} must be an object with ${oneAction}, but it has ${names.join(", ") || "none"}`);
     }
-    return { [action]: membersOf(item[action], `${path}.${action}`, ACTIONS[action], marshall) };
+    if (!isRecord(item[action]))
+    {
+        throw wrongValue(`${path}.${action}`, "an object", item[action], `Each item has ${oneAction}`);
+    }
+    if (!Object.hasOwn(REQUIRED, action))
+    {
+        throw errorOf("INVALID", `${path} has the unknown action ${JSON.stringify(action)}. ` +
+            `The actions are ${Object.keys(REQUIRED).join(", ")}`);
+    }
+    return { [action]: membersOf(item[action], `${path}.${action}`, REQUIRED[action], marshall) };
 }
 
 /** Returns the JSON of a request for TransactWriteItems.
  * @type {(items: unknown, marshall?: Function) => string} */
 function requestOf(items, marshall)
 {
-    if (!Array.isArray(items) || items.length === 0)
+    if (!Array.isArray(items))
     {
-        throw errorOf("INVALID", "commit takes the array of TransactItems, with at least one item");
+        throw wrongValue("items", "the array of TransactItems", items);
     }
-    return JSON.stringify({ TransactItems: Array.from(items, (item, i) => itemOf(item, `items[${i}]`, marshall)) });
+    if (items.length === 0)
+    {
+        throw errorOf("INVALID", "items must not be empty");
+    }
+    return JSON.stringify({ TransactItems: listOf(items, "items", (item, path) => itemOf(item, path, marshall)) });
 }
 
 /** An attribute may be called B or BS too, but then its value is a record.
@@ -212,15 +322,4 @@ function reasonsOf(reply)
     return JSON.parse(reply, reviveBinary).CancellationReasons ?? [];
 }
 
-/** Returns DynamoDB's JSON for what an SDK has read.
- * @param {object} reply */
-function jsonOf(reply)
-{
-    /* The value that a replacer gets has already been through a Buffer's toJSON. */
-    return JSON.stringify(reply, function(name, value)
-    {
-        return ArrayBuffer.isView(this[name]) ? scalarOf("B", this[name], name) : value;
-    });
-}
-
-module.exports = { isRecord, jsonOf, reasonsOf, requestOf, reviveBinary };
+module.exports = { isRecord, reasonsOf, requestOf, reviveBinary };

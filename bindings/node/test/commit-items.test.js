@@ -58,24 +58,35 @@ const ACCEPTED = {
 
 const UNTYPED = [
     "secret", 5, 5n, true, null, BYTES, ["secret"], new Set(["secret"]), new Date(), () => {}, {}, { name: "secret" },
-    { s: "secret" }, { S: "secret", N: "1" }, { S: 5 }, { S: null }, { S: undefined }, { S: BYTES }, { N: 5 }, { N: 5n },
-    { B: "secret" }, { B: [1] }, { BOOL: "false" }, { NULL: null }, { SS: "secret" }, { SS: new Set(["a"]) }, { SS: ["a", 5] },
-    { SS: Array(1) }, { NS: [5] }, { BS: ["secret"] }, { L: {} }, { L: "secret" }, { $unknown: ["S", "secret"] }
+    { s: "secret" }, { S: "secret", N: "1" }, { S: undefined }, { $unknown: ["S", "secret"] }, { toString: "secret" }
 ];
+const WRONG_CONTENT = [
+    { S: 5 }, { S: null }, { S: BYTES }, { N: 5 }, { N: 5n }, { B: "secret" }, { B: [1] }, { BOOL: "false" }, { NULL: null },
+    { SS: "secret" }, { SS: new Set(["a"]) }, { SS: ["a", 5] }, { SS: Array(1) }, { NS: [5] }, { BS: ["secret"] }, { L: {} },
+    { L: "secret" }, { M: new Map([["a", { S: "" }]]) }, { M: [] }, { M: null }, { S: { constructor: { name: "secret" } } }
+];
+const PROMISE = Promise.resolve("secret");
 
+/* test/languages/refusals_test.js has more cases, whose messages it compares with Python's. */
 const REFUSED = [
-    ...UNTYPED.map(value => [put(value), /^items\[0\]\.Put\.Item\.value must be a typed value.*marshall\(\)/]),
-    ...[undefined, [], { TransactItems: add("x") }, add("x")[0], "[]"].map(items => [items, /array of TransactItems/]),
-    ...[null, {}, add("y"), add("y")[0].Update, { put: {} }, { Get: {} }, { toString: {} }, { Put: null }, { Put: {}, Delete: {} },
-        { ...add("y")[0], ConditionExpression: "a = b" }].map(item => [[...add("x"), item], /^items\[1\] must have exactly one of/]),
+    ...UNTYPED.map(value => [put(value), /^items\[0\]\.Put\.Item\.value must be a typed value.*, not .*\{ marshall \}/]),
+    ...WRONG_CONTENT.map(value => [put(value), RegExp(`Item\\.value\\.${Object.keys(value)}(\\[\\d\\])? must be .*, not \\w+$`)]),
+    ...[undefined, { TransactItems: add("x") }, add("x")[0], "[]"].map(items => [items, /array of TransactItems, not/]),
+    ...[null, {}, add("y"), add("y")[0].Update, { Put: null }, { Put: {}, Delete: {} }, { ToolboxItem: {} }].map(item =>
+        [[...add("x"), item], /^items\[1\].* one action/]),
+    ...["put", "Get", "toString"].map(name => [[{ [name]: {} }], RegExp(`^items\\[0\\] has the unknown action "${name}"`)]),
     ...["ConditonExpression", "Expected", "UpdateExpression", "Key", "constructor"].map(name =>
-        [put({ S: "" }, { [name]: "secret" }), new RegExp(`^"${name}" is not a member of items\\[0\\]\\.Put.*ConditionExpression`)]),
+        [put({ S: "" }, { [name]: "secret" }), RegExp(`^items\\[0\\]\\.Put has the unknown member "${name}".*ConditionExpression`)]),
     ...[null, false, () => {}].map(ConditionExpression => [add("x", { ConditionExpression }), /ConditionExpression must be a string/]),
-    ...[new Map([["a", { S: "" }]]), [], null].map(M => [put({ M }), /value\.M must be a plain object/]),
-    [Array(1), /^items\[0\] must have/],
-    [add("x", { Item: {} }), /"Item" is not a member/],
-    [[{ Delete: add("x")[0].Update }], /"UpdateExpression" is not a member/],
-    [[{ ConditionCheck: add("x")[0].Update }], /"UpdateExpression" is not a member/],
+    ...[PROMISE, [PROMISE], [{ Put: PROMISE }], add("x", { Key: PROMISE }), put(PROMISE), put({ S: PROMISE })].map(items =>
+        [items, /not Promise\. Await it first$/]),
+    [[{ ...add("y")[0], ConditionExpression: "secret" }], /but it has Update, ConditionExpression$/],
+    [[], /^items must not be empty/],
+    [Array(1), /^items\[0\] must be .*, not undefined/],
+    [add("x", { TableName: undefined }), /Update lacks TableName/],
+    [add("x", { Item: {} }), /unknown member "Item"/],
+    [[{ Delete: add("x")[0].Update }], /unknown member "UpdateExpression"/],
+    [[{ ConditionCheck: add("x")[0].Update }], /unknown member "UpdateExpression"/],
     [add("x", { Key: { id: "secret" } }), /Key\.id must be a typed value/],
     [add("x", { ExpressionAttributeValues: { ":one": 1 } }), /:one must be a typed value/],
     [add("x", { ExpressionAttributeNames: { "#a": { S: "a" } } }), /#a must be a string/],

@@ -2,7 +2,9 @@
 import { EventEmitter } from "events";
 
 import { TransactWriteItem, TransactWriteItemsCommandInput } from "@aws-sdk/client-dynamodb";
-import { AcquiredLock, FailOpen, Lock, LockError, commit } from "ddblock";
+import { TransactWriteCommandInput } from "@aws-sdk/lib-dynamodb";
+import { marshall } from "@aws-sdk/util-dynamodb";
+import { AcquiredLock, CommitError, FailOpen, Lock, LockError, commit } from "ddblock";
 
 declare const client: FailOpen;
 declare const input: TransactWriteItemsCommandInput;
@@ -28,6 +30,21 @@ await commit(lock, [{ Put: { TableName: "orders", Item: {}, ConditonExpression: 
 await commit(lock, items, { signal: AbortSignal.abort() });
 // @ts-expect-error: the acquisition is not awaited
 await commit(client.acquireLock("a"), items);
+
+declare const plain: TransactWriteCommandInput;
+declare const ofElectroDb: { Put: { [name: string]: any } }[];
+
+await commit(lock, plain.TransactItems, { marshall }).catch((error: CommitError) => error.CancellationReasons?.[0].Code?.length);
+await commit(lock, ofElectroDb, { marshall: item => marshall(item, { removeUndefinedValues: true }), timeoutMs: 1000 });
+// @ts-expect-error: the option is the function itself
+await commit(lock, plain.TransactItems, { marshall: true });
+
+/* Fakes of commit that were written for 0.14.0 still compile. */
+const seen: Parameters<typeof commit>[1][] = [];
+const fakes: (typeof commit)[] = [
+    async (locks, given, options) => { seen.push(given); await commit(locks, given, options); },
+    (...all: Parameters<typeof commit>) => commit(...all)
+];
 
 /* Fakes and subtypes that were written for 0.13.0 still compile. */
 class FakeLock extends EventEmitter implements AcquiredLock

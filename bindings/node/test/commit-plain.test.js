@@ -1,0 +1,99 @@
+/* commit-plain.test.js - commits with the option marshall, and items in the shapes of ORMs. orms.test.js runs the real ones. */
+"use strict";
+
+const assert = require("assert");
+const { inspect } = require("util");
+
+const { codeOf, testWithFront } = require("./commit-support.js");
+const { assertSentAlike, testBesideSdk3 } = require("./plain-values.js");
+const support = require("./support.js");
+
+const { marshall } = require("@aws-sdk/util-dynamodb");
+const { commit } = require(support.PACKAGE);
+
+const put = (Item, more) => ({ Put: { TableName: "data", Item, ...more } });
+
+testBesideSdk3(require);
+
+for (const convertEmptyValues of [false, true])
+{
+    testWithFront(`plain values are sent as by the DocumentClient of SDK 2, with convertEmptyValues ${convertEmptyValues}`, front =>
+    {
+        const { Converter, DocumentClient } = support.sdk2().DynamoDB;
+        const sdk = new DocumentClient({ ...front.config.dynamodb, convertEmptyValues });
+
+        return assertSentAlike(front, TransactItems => sdk.transactWrite({ TransactItems }).promise(),
+            convertEmptyValues ? item => Converter.marshall(item, { convertEmptyValues }) : Converter.marshall,
+            { createSet: sdk.createSet([1, 2]), ArrayBuffer: Uint8Array.of(1).buffer });
+    });
+}
+
+testWithFront("every kind of buffer is stored as its bytes", async front =>
+{
+    const lock = await front.client.acquireLock("a");
+    const { buffer } = Uint8Array.of(1, 2, 3, 4, 5, 6, 7, 8);
+
+    for (const value of [buffer, ...[DataView, Uint8ClampedArray, Int16Array, Float32Array, BigInt64Array].map(View => new View(buffer))])
+    {
+        await commit(lock, [put({ id: "bytes", value, set: new Set([value]) })], { marshall });
+        const stored = await support.item("data", { id: "bytes" });
+
+        assert.deepStrictEqual([stored.value, ...stored.set.values], Array(2).fill(Buffer.from(buffer)));
+    }
+});
+
+testWithFront("items in the shapes of ORMs are applied, and keep their conditions", async front =>
+{
+    const lock = await front.client.acquireLock("a");
+    const once = { ConditionExpression: "attribute_not_exists(id)" };
+    const ofOneTable = { ReturnValues: "NONE", ReturnConsumedCapacity: "TOTAL", ReturnItemCollectionMetrics: "SIZE" };
+
+    for (const [item, options] of [
+        [{ ...put({ id: "ElectroDB" }, once), [Symbol("commit")]() {} }, { marshall }],
+        [{ ToolboxItem: { created: new Date() }, ...put({ id: "Toolbox" }, once) }, { marshall }],
+        [put({ id: { S: "OneTable" } }, { ...once, ...ofOneTable })]
+    ])
+    {
+        await commit(lock, [item], options);
+        assert.strictEqual(await codeOf(commit(lock, [item], options)), "TransactionCanceledException");
+    }
+    assert.doesNotMatch(JSON.stringify(front.transactions), /ToolboxItem|Return/);
+});
+
+testWithFront("wrong plain values are refused unsent, with their path and a remedy, but not the value", async front =>
+{
+    const lock = await front.client.acquireLock("a");
+    const cycle = {};
+    const refuses = (item, options, message) => assert.rejects(commit(lock, [item], options), error =>
+    {
+        assert.match(error.message, message);
+        assert.doesNotMatch(inspect(error), /secret/);
+        return error.code === "ValidationException";
+    });
+
+    cycle.self = cycle;
+    for (const [price, rest] of [
+        [undefined, " must be a value that marshall can convert, not undefined.*removeUndefinedValues"],
+        [NaN, " must .*not this number.*finite"],
+        [new Date(), " must .*not this Date.*toISOString"],
+        [new Set(), " must .*not this Set.*at least one"],
+        [new URL("file:///secret"), " must .*not this URL.*marshallOptions"],
+        [Promise.resolve(), " must .*not this Promise. Await it first"],
+        [new Map([["a", NaN]]), ".a must .*not this number"],
+        [new Blob(["secret"]), " must be a Buffer.*not Blob"],
+        ["secret 😀".slice(0, -1), " must be valid Unicode"],
+        [cycle, "(.self)+ is nested .*contains itself"]
+    ])
+    {
+        await refuses(put({ id: "secret", lines: [1, { price }] }), { marshall }, RegExp(`^items.0..Put.Item.lines.1..price${rest}`));
+    }
+    await refuses(put(new Map()), { marshall }, /Item must be an object, not Map/);
+    await refuses(put({}, { ConditonExpression: "secret" }), { marshall }, /unknown member "ConditonExpression"/);
+    for (const wrong of [true, null, () => undefined, async item => marshall(item), item => item, JSON.stringify])
+    {
+        await refuses(put({ id: "secret" }), { marshall: wrong }, /marshall must be a function|Pass the SDK's marshall/);
+    }
+    assert.deepStrictEqual(front.transactions, []);
+});
+
+support.mustEnd();
