@@ -14,6 +14,7 @@ const net = require("net");
 const path = require("path");
 const { setTimeout: sleep } = require("timers/promises");
 
+const { makeCertificate } = require("../support/certificate");
 const { forward, readBody } = require("../support/faults");
 const { serveNames } = require("../support/name-server");
 const { start } = require("../support/tool");
@@ -96,11 +97,10 @@ function makeCertificates(directory)
 {
     for (const name of ["example", "stranger"])
     {
-        const pem = `${directory}/${name}.pem`;
+        const { pem } = makeCertificate(`DNS:*.${name}.test`, name);
 
-        execFileSync("openssl", ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "1",
-            "-subj", `/CN=${name}`, "-addext", `subjectAltName=DNS:*.${name}.test`, "-keyout", pem, "-out", pem], { stdio: "pipe" });
-        fs.appendFileSync(`${directory}/trusted.pem`, fs.readFileSync(pem));
+        fs.writeFileSync(`${directory}/${name}.pem`, pem);
+        fs.appendFileSync(`${directory}/trusted.pem`, pem);
     }
 }
 

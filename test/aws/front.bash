@@ -31,9 +31,5 @@ stop_front() {
 # make_certificate NAME SUBJECT DAYS: NAME.pem (certificate and key) and NAME.crt, for a subject such
 # as IP:127.0.0.1. It signs itself.
 make_certificate() {
-    local base=$BATS_TEST_TMPDIR/$1
-    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -sha256 \
-        -subj "/CN=ddblock test" -addext "subjectAltName=$2" -days "$3" \
-        -keyout "$base.key" -out "$base.crt" 2>/dev/null
-    cat "$base.crt" "$base.key" >"$base.pem"
+    "$ROOT/test/support/make_certificate.sh" "$BATS_TEST_TMPDIR/$1" "$2" -subj "/CN=ddblock test" -days "$3"
 }

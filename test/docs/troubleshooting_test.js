@@ -4,7 +4,6 @@
 "use strict";
 
 const assert = require("assert");
-const { execFileSync } = require("child_process");
 const crypto = require("crypto");
 const { once } = require("events");
 const fs = require("fs");
@@ -15,6 +14,7 @@ const { describe, test } = require("node:test");
 const { setTimeout } = require("timers/promises");
 
 const { Actor } = require("../languages/actor");
+const { makeCertificate } = require("../support/certificate");
 const { BUILD, DDBLOCK, ROOT, start, wallClockAhead } = require("../support/tool");
 const { errorReply, tap } = require("../support/wiretap");
 
@@ -129,12 +129,7 @@ function deleteItem(table)
 /* Starts a TLS front for the emulator, with a self-signed certificate. Returns its endpoint and that certificate's file. */
 async function startPrivateFront(t)
 {
-    const directory = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-"));
-    const caFile = path.join(directory, "ca.pem");
-
-    t.after(() => fs.rmSync(directory, { recursive: true }));
-    execFileSync("openssl", wordsOf("req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=front " +
-        "-addext subjectAltName=IP:127.0.0.1 -keyout ca.pem -out ca.pem"), { cwd: directory, stdio: "ignore" });
+    const caFile = makeCertificate().file;
     const keys = JSON.stringify({ test: { secret: "test" } });
     const front = start(process.execPath, [path.join(ROOT, "test/support/signature-front.js"), ENDPOINT, keys, caFile], { stdio: "pipe" });
 

@@ -3,16 +3,14 @@
 "use strict";
 
 const assert = require("assert");
-const { execFileSync } = require("child_process");
 const crypto = require("crypto");
 const { once } = require("events");
-const fs = require("fs");
 const http = require("http");
 const https = require("https");
-const os = require("os");
 const path = require("path");
 const { describe, it } = require("node:test");
 
+const { makeCertificate } = require("../support/certificate");
 const { bareEnvironment } = require("../support/environment");
 const { answer, forward, perform, readBody, sleep } = require("../support/faults");
 const { assertPromise } = require("../support/promise");
@@ -29,17 +27,6 @@ async function listen(t, server)
     return server.address().port;
 }
 
-function makeCertificate(t)
-{
-    const directory = fs.mkdtempSync(path.join(os.tmpdir(), "holders-"));
-    const pem = path.join(directory, "localhost.pem");
-
-    t.after(() => fs.rmSync(directory, { recursive: true }));
-    execFileSync("openssl", ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes",
-        "-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost", "-keyout", pem, "-out", pem], { stdio: "pipe" });
-    return pem;
-}
-
 /* A table, a role and its holders. handle({ operation, parameters, send, response }) gets each request with valid keys. */
 class Account
 {
@@ -50,10 +37,10 @@ class Account
 
     async open(t)
     {
-        const pem = makeCertificate(t);
+        const { pem, file } = makeCertificate("DNS:localhost");
         const role = http.createServer((request, response) => response.end(JSON.stringify(
             { AccessKeyId: "test", SecretAccessKey: "test", Token: this.sessionToken, Expiration: "2126-01-01T00:00:00Z" })));
-        const front = https.createServer({ key: fs.readFileSync(pem), cert: fs.readFileSync(pem) },
+        const front = https.createServer({ key: pem, cert: pem },
             (request, response) => this.serve(request, response).catch(() => response.destroy()));
 
         this.env = {
@@ -62,7 +49,7 @@ class Account
             AWS_SECRET_ACCESS_KEY: undefined,
             AWS_CONTAINER_CREDENTIALS_FULL_URI: `http://127.0.0.1:${await listen(t, role)}`,
             AWS_ENDPOINT_URL_DYNAMODB: `https://localhost:${await listen(t, front)}`,
-            AWS_CA_BUNDLE: pem
+            AWS_CA_BUNDLE: file
         };
         t.after(() => this.killHolders());
         const { status, output } = await start(DDBLOCK, ["table", "create", this.table], { env: this.env }).ended;

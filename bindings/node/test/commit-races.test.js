@@ -2,17 +2,16 @@
 "use strict";
 
 const assert = require("assert");
-const { execFileSync, spawn } = require("child_process");
+const { spawn } = require("child_process");
 const { once } = require("events");
 const fs = require("fs");
-const os = require("os");
 const path = require("path");
 const { text } = require("stream/consumers");
-const test = require("node:test");
 const v8 = require("v8");
 const vm = require("vm");
 const { Worker } = require("worker_threads");
 
+const { makeCertificate } = require("../../../test/support/certificate.js");
 const { assertPromise } = require("../../../test/support/promise.js");
 const { errorReply } = require("../../../test/support/wiretap.js");
 const { PATIENT, add, codeOf, testWithFront } = require("./commit-support.js");
@@ -33,18 +32,8 @@ const STALLS = {
 v8.setFlagsFromString("--expose-gc");
 const gc = vm.runInNewContext("gc");
 
-function makeCertificate()
-{
-    const directory = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-node-"));
-    const [keyFile, caFile] = ["key.pem", "certificate.pem"].map(name => path.join(directory, name));
-
-    execFileSync("openssl", ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj", "/CN=front",
-        "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", keyFile, "-out", caFile], { stdio: "pipe", env: { PATH: process.env.PATH } });
-    test.after(() => fs.rmSync(directory, { recursive: true }));
-    return { key: fs.readFileSync(keyFile), cert: fs.readFileSync(caFile), caFile };
-}
-
-const TLS = makeCertificate();
+const { pem, file: caFile } = makeCertificate();
+const TLS = { key: pem, cert: pem, caFile };
 
 function refuseFirstSession(send, request)
 {

@@ -2,7 +2,6 @@
 "use strict";
 
 const assert = require("assert");
-const { execFileSync } = require("child_process");
 const events = require("events");
 const fs = require("fs");
 const http = require("http");
@@ -11,6 +10,7 @@ const os = require("os");
 const path = require("path");
 const test = require("node:test");
 
+const { makeCertificate } = require("../../../test/support/certificate.js");
 const support = require("./support.js");
 const { LEASE_MS, inEachWay, testEachWay } = require("./twins.js");
 const { FailOpen, memoryStore } = require(support.PACKAGE);
@@ -143,13 +143,9 @@ test("region, keys, session token and profile", async () =>
 
 test("over TLS, with a certificate that only caFile has", async () =>
 {
-    const dir = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-"));
-    const [key, caFile] = ["key.pem", "certificate.pem"].map(name => path.join(dir, name));
+    const { pem, file: caFile } = makeCertificate();
     const emulator = new URL(support.ENDPOINT);
-
-    execFileSync("openssl", ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=emulator", "-days", "2",
-        "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", caFile], { stdio: "ignore" });
-    const server = https.createServer({ key: fs.readFileSync(key), cert: fs.readFileSync(caFile) }, (request, response) =>
+    const server = https.createServer({ key: pem, cert: pem }, (request, response) =>
         request.pipe(http.request({
             host: emulator.hostname, port: emulator.port, method: request.method, path: request.url, headers: request.headers
         }, reply => reply.pipe(response.writeHead(reply.statusCode, reply.headers)))));
@@ -162,7 +158,6 @@ test("over TLS, with a certificate that only caFile has", async () =>
         { status: "UNAVAILABLE", message: /if you trust the server, add its CA to NODE_EXTRA_CA_CERTS/ });
     server.closeAllConnections?.();
     server.close();
-    fs.rmSync(dir, { recursive: true });
 });
 
 test("caFile", async () =>
