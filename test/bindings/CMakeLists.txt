@@ -11,9 +11,23 @@ if(CMAKE_CXX_COMPILER)
     wrap(bindings_hpp_release_test ddblock_release_within)
 endif()
 
+# The copy of Node's addon that node_resources.test.js loads.
+if(TARGET ddblock_node)
+    add_library(addon_probe MODULE addon_probe.c $<TARGET_OBJECTS:ddblock_node>)
+    set_target_properties(addon_probe PROPERTIES PREFIX "" SUFFIX .node)
+    target_include_directories(addon_probe SYSTEM PRIVATE ${NODE_HEADERS})
+    target_link_options(addon_probe PRIVATE -Wl,-z,nodelete)
+    target_link_libraries(addon_probe PRIVATE ddblock -pthread)
+    wrap(addon_probe malloc calloc strdup free pthread_create napi_define_properties
+         uv_async_init uv_poll_init uv_poll_start uv_queue_work uv_thread_create
+         ddblock_store_open_dynamodb ddblock_store_open_file ddblock_store_open_memory ddblock_store_close
+         ddblock_client_open ddblock_client_event_fd ddblock_client_close ddblock_acquire_start ddblock_release
+         ddblock_lock_let_expire ddblock_list_open ddblock_list_close ddblock_commit_all ddblock_reply_free)
+endif()
+
 # A test for each test file of the packages.
 set(packages ${PROJECT_SOURCE_DIR}/bindings)
-file(GLOB files CONFIGURE_DEPENDS ${packages}/node/test/*.test.js
+file(GLOB files CONFIGURE_DEPENDS *.test.js ${packages}/node/test/*.test.js
      ${packages}/python/test/test_*.py ${packages}/python/test/frameworks/test_*.py)
 foreach(file ${files})
     test_name(${file} name)
