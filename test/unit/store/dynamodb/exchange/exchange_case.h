@@ -41,7 +41,7 @@ void exchange_case_open(const ddblock_client_options *options, uint32_t slots);
 /* Acquires a further lock. The name must outlive it. */
 ddblock_lock *exchange_case_acquire(ddblock_client *client, const char *name, uint32_t slots);
 
-/* These return once another thread waits at the turnstile, or for a heartbeat of the lock. */
+/* These return once fixture.call waits at the turnstile, or for a heartbeat of the lock. */
 void exchange_case_await_waiter(struct turnstile *turnstile);
 void exchange_case_await_call(ddblock_lock *lock);
 
