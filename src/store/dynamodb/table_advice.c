@@ -29,8 +29,12 @@ static const char *key_text(char target[KEY_TEXT_SIZE], const char *before, cons
     return name[0] != '\0' ? target : missing;
 }
 
-bool dynamodb_warn_of_keys(const char *partition_key, const char *sort_key,
-                           char ret_warning[KEYS_WARNING_SIZE])
+/* Enough for the warning with the longest name of a client. */
+enum { KEYS_WARNING_SIZE = 192 };
+
+/* If these are the keys of another lock client's tables, writes a warning and returns true. */
+static bool warn_of_keys(const char *partition_key, const char *sort_key,
+                         char ret_warning[KEYS_WARNING_SIZE])
 {
     const struct other_client *client = other_client_with_keys(partition_key, sort_key);
 
@@ -45,6 +49,15 @@ bool dynamodb_warn_of_keys(const char *partition_key, const char *sort_key,
     return client != NULL;
 }
 
+void dynamodb_note_keys(const struct dynamodb_table *table, struct findings *findings)
+{
+    char warning[KEYS_WARNING_SIZE];
+
+    if (warn_of_keys(table->partition_key, table->sort_key, warning)) {
+        findings_tell(findings, DDBLOCK_MARK_NOTE, DDBLOCK_OK, "keys", "%s", warning);
+    }
+}
+
 ddblock_status dynamodb_explain_keys(const struct dynamodb_table *table,
                                      const struct table_description *description,
                                      char partition_type, char sort_type, ddblock_error *error)
@@ -52,8 +65,7 @@ ddblock_status dynamodb_explain_keys(const struct dynamodb_table *table,
     char keys[4][KEY_TEXT_SIZE];
     char sort_option[2 * KEY_TEXT_SIZE] = "";
     char warning[KEYS_WARNING_SIZE] = "";
-    bool warns =
-        dynamodb_warn_of_keys(description->partition.name, description->sort.name, warning);
+    bool warns = warn_of_keys(description->partition.name, description->sort.name, warning);
     const char *value = wording_entry(WORDING_KEY_SYNTAX);
     bool names_sort_key = description->sort.name[0] != '\0' || dynamodb_table_has_sort_key(table);
     bool same_names = strcmp(description->partition.name, table->partition_key) == 0 &&

@@ -5,13 +5,10 @@
 #include "store/dynamodb/options.h"
 #include "store/store.h"
 #include "wire/table_description.h"
+#include "store/findings.h"
 
-/* Enough for the warning with the longest name of a client. */
-enum { KEYS_WARNING_SIZE = 192 };
-
-/* If these are the keys of another lock client's tables, writes a warning and returns true. */
-bool dynamodb_warn_of_keys(const char *partition_key, const char *sort_key,
-                           char ret_warning[KEYS_WARNING_SIZE]);
+/* Reports a note if the keys in the options are those of another lock client's tables. */
+void dynamodb_note_keys(const struct dynamodb_table *table, struct findings *findings);
 
 /* Explains that the table's keys differ from those in the options. The types are those of a lock's
  * id, or 0 if unknown. Returns DDBLOCK_WRONG_SCHEMA. */
