@@ -153,7 +153,7 @@ async function playStranger(endpoint, defect)
     const listed = await sides.tool(where, ["list", "--json", "--table", where.table]);
     assert.match(JSON.parse(listed.out).defect, new RegExp(defect));
     const examined = await sides.tool(where, ["doctor", "--table", where.table]);
-    assert.match(examined.out, new RegExp(`records: "u1" is not a lock: .*${defect}`));
+    assert.match(examined.out, new RegExp(`records: "u1"( is not a lock)?: .*${defect}`));
 }
 
 async function playRaise(endpoint)

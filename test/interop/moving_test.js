@@ -143,11 +143,11 @@ async function deploy(t, place)
             workers[i] = await startWorker(t, place, locks);
             if (i === 1)
             {
+                await contend([...workers, replaced], tokens); // by now, a worker of each kind has warmed up
                 tokens.push(await replaced.acquire());
             }
             replaced.kill();
             await contend(workers, tokens);
-            await contend(workers, tokens); // now the new worker is as quick as the others
         }
     }
 }
