@@ -15,7 +15,6 @@ const { tap } = require("../support/wiretap");
 
 const ENDPOINT = process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT;
 const OPTIONS = { skip: !ENDPOINT && "DDBLOCK_TEST_DYNAMODB_ENDPOINT is not set" };
-const FENCING = "docs/fencing.md";
 const NODE_PACKAGE = path.join(RELEASE_BUILD, "bindings/node");
 const CONFLICT = {
     status: 400,
@@ -29,13 +28,11 @@ const CONFLICT = {
 class Reader
 {
     directory = fs.mkdtempSync(path.join(os.tmpdir(), "reader-"));
-    /** The transactions that were sent. @type {any[]} */
-    sent = [];
-    /** Each answers one of the next transactions, and may pass it on to the table. @type {Array<(pass: Function) => any>} */
-    faults = [];
+    /** How many of the next transactional reads meet a conflict. */
+    conflicts = 0;
 
     /** @param {import("node:test").TestContext} t */
-    static async create(t, { hasAddon = true, hasSdk = false } = {})
+    static async create(t, { packages = [] } = {})
     {
         const reader = new Reader();
         const proxy = await tap(t, ENDPOINT, reader.#answer.bind(reader));
@@ -48,50 +45,31 @@ class Reader
             AWS_ACCESS_KEY_ID: `READER${crypto.randomInt(2 ** 40)}`, /* A separate access key has separate tables. */
             AWS_EC2_METADATA_DISABLED: "true",
             DDBLOCK_CONFIG: "/dev/null",
+            npm_config_update_notifier: "false",
             HOME: reader.directory,
             PATH: `${RELEASE_BUILD}/cli:${process.env.PATH}`,
             PYTHONPATH: `${RELEASE_BUILD}/bindings/python`,
             LD_LIBRARY_PATH: process.env.LD_LIBRARY_PATH /* Some Pythons need it to start. */
         };
-        reader.#install(hasAddon, hasSdk);
+        reader.#install(packages);
         await reader.types(excerpt("README.md", /ddblock table create .*/));
         return reader;
     }
 
-    /** @param {boolean} hasAddon @param {boolean} hasSdk */
-    #install(hasAddon, hasSdk)
+    /** @param {string[]} packages */
+    #install(packages)
     {
         const modules = path.join(this.directory, "node_modules");
 
         fs.mkdirSync(modules);
-        if (hasAddon)
-        {
-            fs.symlinkSync(NODE_PACKAGE, `${modules}/ddblock`);
-        }
-        else
-        {
-            for (const part of ["lib", "package.json"])
-            {
-                fs.cpSync(`${ROOT}/bindings/node/${part}`, `${modules}/ddblock/${part}`, { recursive: true });
-            }
-        }
-        if (hasSdk)
-        {
-            fs.symlinkSync(`${ROOT}/bindings/node/test/node_modules/@aws-sdk`, `${modules}/@aws-sdk`);
-        }
+        fs.symlinkSync(NODE_PACKAGE, `${modules}/ddblock`);
+        packages.forEach(name => fs.symlinkSync(`${ROOT}/bindings/node/test/node_modules/${name}`, `${modules}/${name}`));
     }
 
     #answer(operation, parameters, send)
     {
-        const pass = () => send(parameters);
-
         this.send = send;
-        if (operation !== "TransactWriteItems")
-        {
-            return pass();
-        }
-        this.sent.push(parameters);
-        return this.faults.length > 0 ? this.faults.shift()(pass) : pass();
+        return operation === "TransactGetItems" && this.conflicts-- > 0 ? CONFLICT : send(parameters);
     }
 
     /** Returns what the command prints. @param {string} command @returns {Promise<string>} */
@@ -117,7 +95,7 @@ class Reader
     }
 
     /** Reads an amount from the table. @returns {Promise<number>} */
-    async cents(id = "total")
+    async cents(id)
     {
         const { body } = await this.send({ TableName: "reports", Key: { id: { S: id } }, ConsistentRead: true }, "GetItem");
 
@@ -128,63 +106,54 @@ class Reader
 /** @type {[string, string]} */
 const IMPORT_COMMIT = ["{ FailOpen }", "{ FailOpen, commit }"];
 
-describe("a README's commit writes only once", OPTIONS, () =>
+describe("the README's commit writes only once", OPTIONS, () =>
 {
-    const node = "bindings/node/README.md";
     const programs = {
         "first.py": block("README.md", "import ddblock") + block("README.md", "held.commit"),
-        "first.mjs": edit(block("README.md", "withLock"), IMPORT_COMMIT, [/(?=\}\);\n$)/, block("README.md", "await commit")]),
-        "package.mjs": edit(block(node, "withLock"), IMPORT_COMMIT) + block(node, "await commit")
+        "first.mjs": edit(block("README.md", "withLock"), IMPORT_COMMIT, [/(?=\}\);\n$)/, block("README.md", "await commit")])
     };
 
     for (const [file, program] of Object.entries(programs))
     {
         test(file, async t =>
         {
-            const reader = await Reader.create(t, { hasSdk: file === "package.mjs" });
+            const reader = await Reader.create(t);
 
-            assert.match(await reader.runs(file, program), /^(committed|counted)$/m);
-            assert.match(await reader.runs(file, program), /^already (written|counted)$/m);
+            assert.match(await reader.runs(file, program), /^committed$/m);
+            assert.match(await reader.runs(file, program), /^already written$/m);
         });
     }
 });
 
-for (const [file, text] of [["sale.mjs", "{ FailOpen, commit }"]])
+test("Node.js's guide reserves each order once, also from a bundle, and repeats a read that conflicts", OPTIONS, async t =>
 {
-    test(`fencing.md: ${file} counts its order once, and the table refuses its late commit`, OPTIONS, async t =>
-    {
-        const reader = await Reader.create(t);
-        const next = edit(block(FENCING, text), [/order#\d/, "order#9"]);
-        const breaking = excerpt(FENCING, RegExp(`(?<=^\\| .${file}. \\| .).*(?=. \\|)`, "m"));
+    const guide = "bindings/node/README.md";
+    const reader = await Reader.create(t, { packages: ["@aws-sdk", ".bin"] });
+    const shipping = block(guide, "npx esbuild");
+    const [bundle, copy, reserve] = shipping.match(/(?<=^\$ ).*/gm);
 
-        reader.saves(file, block(FENCING, text));
-        for (const [, command, shown] of block(FENCING, file).matchAll(/^\$ (.*)\n(.*\n)/gm))
-        {
-            assert.strictEqual(await reader.types(command), shown);
-        }
-        const output = await reader.runs(file, edit(next, [/^( +).*commit\(/m, `$1${breaking}\n$&`]), 1);
+    assert.ok(block(guide, "$ export").includes(excerpt("README.md", /^\$ export .*/m)));
+    assert.strictEqual(await reader.runs("first.mjs", block(guide, "createTable")), "token 1\n");
+    reader.saves("stock.ts", block(guide, "// stock.ts"));
+    reader.conflicts = 4;
+    assert.strictEqual(await reader.types(`${bundle} && ${copy} && ${reserve}`), shipping.replace(/^\$ .*\n/gm, ""));
+    assert.strictEqual(await reader.types(reserve), "already reserved\n");
 
-        /* Only DynamoDB's refusal of the fence has this message. */
-        assert.match(output, RegExp(`^stopped: .*${excerpt(FENCING, /(?<=stops with `)[^`]*/)}`, "m"));
-        assert.strictEqual(await reader.cents(), 500);
-        assert.strictEqual(await reader.runs(file, next), "counted\n");
-        assert.strictEqual(await reader.cents(), 1000);
-    });
-}
+    await reader.types(edit(bundle, ["--external:ddblock", ""]));
+    assert.match(await reader.types(edit(reserve, ["42", "43"])), /DdblockWarning[^]*^reserved$/m);
+    assert.match(await reader.types(edit(reserve, ["42", "44"])), /^sold out$/m);
+});
 
 test("Python's guide reserves each order once, and repeats a read that conflicts", OPTIONS, async t =>
 {
     const guide = "bindings/python/README.md";
     const reader = await Reader.create(t);
-    let conflicts = 3;
-    const proxy = await tap(t, ENDPOINT, (operation, parameters, send) =>
-        (operation === "TransactGetItems" && conflicts-- > 0 ? CONFLICT : send(parameters)));
 
     for (const line of block(guide, "$ export").split("\n"))
     {
         assert.ok(block("README.md", "$ export").includes(line), `the reader has not typed ${line}`);
     }
-    reader.env.AWS_ENDPOINT_URL_DYNAMODB = proxy.env.AWS_ENDPOINT_URL_DYNAMODB;
+    reader.conflicts = 3;
     reader.env.PATH = `${ROOT}/build/venv/test/bin:${reader.env.PATH}`; /* It has boto3. */
     assert.strictEqual(await reader.runs("first.py", block(guide, "invoice")), "token 1\n");
     reader.saves("stock.py", block(guide, "# stock.py"));

@@ -45,10 +45,19 @@ PYTHON
 }
 
 @test "Node.js" {
-    block docs/testing.md memoryStore js >report.test.mjs
+    block docs/testing.md node:test js >report.test.mjs
     node --test
     sed -i '/throwIfAborted/d' report.test.mjs
     run -1 node --test
+}
+
+@test "Jest's test passes only because it replaces commit" {
+    local jest=("$ROOT/bindings/node/test/node_modules/.bin/jest" --config '{"transform": {}, "testTimeout": 60000}')
+    block docs/testing.md '^// save.test.js' js >save.test.js
+    "${jest[@]}"
+    sed -i '/^jest.mock/d' save.test.js
+    run -1 "${jest[@]}"
+    [[ $output == *'commit needs a lock in a table'* ]]
 }
 
 @test "C" {

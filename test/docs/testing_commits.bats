@@ -63,20 +63,22 @@ settings() {
     [[ $output == *' 1 failed, 2 passed'* ]]
 }
 
-@test "Node.js's tests pass, and notice a receipt that is never refused" {
-    local name sdk=$ROOT/bindings/node/test/node_modules/@aws-sdk/client-dynamodb
-    [ -e "$sdk" ] || skip "the npm packages of bindings/node/test are not installed"
-    mkdir -p node_modules/@aws-sdk
-    ln -s "$sdk" node_modules/@aws-sdk/
-    ln -s "$RELEASE_BUILD/bindings/node" node_modules/ddblock
-    for name in emulator payments payments.test; do
-        page "^// $name.mjs" js >"$name.mjs"
-    done
-    run -0 node --test
-    [[ $output == *' pass 3'* && $output != *DdblockWarning* ]]
-    sed -i 's/attribute_not_exists(id)/attribute_not_exists(misspelt)/' payments.mjs
-    run -1 node --test
-    [[ $output == *' pass 2'*' fail 1'* ]]
+@test "the test in Node.js's guide compiles and passes, and notices a receipt that is not read" {
+    local guide=bindings/node/README.md modules=$ROOT/bindings/node/test/node_modules
+    [ -e "$modules" ] || skip "the npm packages of bindings/node/test are not installed"
+    mkdir -p node_modules/ddblock
+    ln -s "$modules"/{@aws-sdk,@types,vitest} node_modules/
+    cp -R "$RELEASE_BUILD"/bindings/node/{build,lib,install.js,package.json} "$ROOT/bindings/node/index.d.ts" node_modules/ddblock/
+    block $guide createTable js >first.mjs
+    block $guide '^// stock.ts' ts >stock.ts
+    block $guide '^// stock.test.ts' ts | sed "s/\b8000\b/$PORT/" >stock.test.ts
+    (eval "$(page ministack sh | grep ^export)" && node first.mjs)
+    "$modules/.bin/tsc" --strict --noEmit --skipLibCheck --target es2022 --module preserve --types node stock.test.ts
+    run -0 "$modules/.bin/vitest" run --testTimeout 60000
+    [[ $output == *'3 passed'* && $output != *DdblockWarning* ]]
+    sed -i '/if (receipt)/d' stock.ts
+    run -1 "$modules/.bin/vitest" run --testTimeout 60000
+    [[ $output == *'1 failed'*'2 passed'* ]]
 }
 
 @test "C: a commit in doubt, and a late one, after which the service leads again" {
