@@ -299,7 +299,7 @@ function requestOf(items, marshall)
     }
     if (items.length === 0)
     {
-        throw errorOf("INVALID", "items must not be empty");
+        throw errorOf("INVALID", "items must not be empty. Pass at least one item");
     }
     return JSON.stringify({ TransactItems: listOf(items, "items", (item, path) => itemOf(item, path, marshall)) });
 }
