@@ -29,7 +29,7 @@ const MUTANTS = [
     {
         name: "a waiter takes over after half a lease",
         breaks: PROMISES.oneHolder,
-        file: "own-client/own-client.js",
+        file: "own-client/item.js",
         from: "Math.max(0, lease - ",
         to: "Math.max(0, lease / 2 - "
     },
@@ -72,7 +72,7 @@ const MUTANTS = [
         name: "heartbeats go on after a loss",
         breaks: PROMISES.staysLost,
         file: "acquisition.js",
-        from: "this.state = \"lost\";",
+        from: "this.#state = \"lost\";",
         to: "this.impl.resume();"
     },
     {

@@ -23,7 +23,7 @@ const { outcomeOfRefusal } = require("./refusals.js");
 const { sendOnce } = require("./send-once.js");
 
 /** @typedef {import("./own-client.js").OwnClientLock} OwnClientLock */
-/** @typedef {import("../commit.js").Outcome} Outcome */
+/** @typedef {import("../implementation.js").Outcome} Outcome */
 
 /* A transaction can have this many items (API reference, TransactWriteItems). */
 const ITEMS_MAX = 100;

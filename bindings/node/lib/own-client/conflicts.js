@@ -6,6 +6,8 @@
 /* A test's fake timers, which may never be advanced, replace the global setTimeout. */
 const { setTimeout } = require("timers");
 
+const { isConflict } = require("./failures.js");
+
 /* A transaction ends within milliseconds, so a request is repeated soon, as by the library (pace_conflict). */
 const PAUSE_MS_MIN = 10;
 const PAUSE_MS_MAX = 40;
@@ -13,18 +15,6 @@ const PAUSE_MS_MAX = 40;
 /* This allows about a hundred tries. If all of them collide, the transactions leave no gap, and the program should hear
  * of that. */
 const REPEAT_MS_MAX = 4000;
-
-/* Returns the HTTP status in an error of SDK 2 or 3, or undefined if no reply has caused the error. */
-function httpStatusOf(error)
-{
-    return error.statusCode ?? error.$metadata?.httpStatusCode;
-}
-
-/* A mock's error without an HTTP status does not count, so the mock gets the same requests as from the npm package. */
-function isConflict(error)
-{
-    return (error.code ?? error.name) === "TransactionConflictException" && httpStatusOf(error) === 400;
-}
 
 /** Sends a request, and sends it again after each conflict, for a bounded time.
  * @param {(answered: (error: any, data?: any) => void) => void} send Makes one try.
@@ -59,4 +49,4 @@ function sendThroughConflicts(send, done, { limitMs = Infinity, isWanted = () =>
     send(answered);
 }
 
-module.exports = { httpStatusOf, sendThroughConflicts };
+module.exports = { sendThroughConflicts };

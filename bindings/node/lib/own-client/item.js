@@ -1,4 +1,4 @@
-/* item.js - describes an item that the program's own client has read, in the same way as the addon. */
+/* item.js - interprets an item that the program's own client has read, and describes it in the same way as the addon. */
 "use strict";
 
 const requests = require("../requests.js");
@@ -59,4 +59,21 @@ function infoOf(item)
     });
 }
 
-module.exports = { holderOf, infoOf };
+/* Returns how long to wait before taking over the lock in an item. That is its whole lease, unless trustLocalTime is
+ * set and the item says when it was written. */
+function restOfLease(item, trustLocalTime)
+{
+    const lease = parseInt(item.leaseDurationMs, 10) || 0;
+    const age = trustLocalTime ? Date.now() - parseInt(item.lockAcquiredTimeUnixMs, 10) : 0;
+
+    return Math.max(0, lease - Math.max(0, age || 0));
+}
+
+/* True if the holder's timestamp is at least a lease behind our wall clock. As in the library, this only decides
+ * whether to keep waiting. An item without a timestamp counts as alive. */
+function looksDead(item)
+{
+    return Date.now() - item.lockAcquiredTimeUnixMs >= item.leaseDurationMs;
+}
+
+module.exports = { holderOf, infoOf, looksDead, restOfLease };

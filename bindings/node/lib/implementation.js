@@ -1,0 +1,41 @@
+/* implementation.js - the interface between an Acquisition and the object that sends its requests. That is a LibraryLock
+ * (library.js), which uses the C library, or an OwnClientLock (own-client/own-client.js), which uses the program's client. */
+"use strict";
+
+/** No member is optional, so that tsc notices a misspelt one in either class.
+ * @typedef {object} Implementation
+ * @property {any} config The lock's _config, as in requests.js, with its client's options.
+ * @property {() => void} start Begins the acquisition.
+ * @property {(isDone: boolean) => void} release Releases the lock, or cancels the wait.
+ * @property {(ms: number) => Promise<void>} ensure
+ * @property {(locks: any[], request: string, timeoutMs: number) => Promise<Outcome>} commit Commits under these locks, which
+ * are of the same class and include this one. The request is JSON without the fences.
+ * @property {(data: string) => void} setData
+ * @property {(result: number, exitStatus: number) => void} setResult
+ * @property {() => void} touch
+ * @property {number} remainingMs
+ * @property {number} slot
+ * @property {number[] | undefined} slotTokens Only a writer has them.
+ * @property {Buffer | undefined} guid
+ * @property {unknown} timer The timer of the next heartbeat, if JavaScript sends it.
+ * @property {boolean} reportsExpiry Whether LOST always comes when the lease ends.
+ * @property {() => boolean} isLossHeard Whether the program listens to "lost". The Acquisition sets it once the lock is held. */
+
+/** @typedef {object} Outcome The end of a commit.
+ * @property {string} status One of the library's.
+ * @property {string} message
+ * @property {string} [reply] DynamoDB's JSON, which is always there if the status is CANCELLED. */
+
+/** @typedef {(event: number, value?: any) => void} Tell An implementation reports its events through this function. */
+
+/* The events have the numbers of DDBLOCK_EVENT_*. The comments name the value that comes with each. */
+const EVENT = {
+    ACQUIRED: 1,     /* the fencing token, or undefined */
+    NOT_ACQUIRED: 2, /* an error */
+    AT_RISK: 3,      /* an error */
+    RENEWED: 4,
+    LOST: 5,         /* an error */
+    RELEASED: 6      /* an error if the release failed */
+};
+
+module.exports = { EVENT };
