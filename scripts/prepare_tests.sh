@@ -44,6 +44,7 @@ prepare() {
 install_for_long_tests() {
     install_packages $(missing_for_long_tests)
     install_npm_packages bindings/node/test/orms
+    install_npm_packages bindings/node/test/sdks
     install_python_packages awscli
     install_python_packages frameworks
     install_python_packages bench # for python_dynamodb_lock
