@@ -246,7 +246,8 @@ def test_exit_releases_all_but_the_locks_of_running_daemons(python: Python, tabl
 
         def work():
             writer = locks.lock("writer", limit=2, exclusive=True)
-            with locks.lock("daemon") as held, writer:
+            # A failed check ends the thread, so it checks the lock that the exit handles last.
+            with locks.lock("daemon"), writer as held:
                 entered.set()
                 while True:
                     held.check()
