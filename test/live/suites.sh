@@ -40,4 +40,4 @@ list_results() {
 
 { read -r || kill -- -$$; } <&0 & # the tests end with run.js, even if that is killed
 trap 'list_results >"$results" 2>/dev/null' EXIT
-run_tests quick live --tests-regex "$1"
+run_tests release-tests live --tests-regex "$1"

@@ -38,7 +38,7 @@ need_emulator() {
 }
 
 need_release_build() {
-    [ -x "$DDBLOCK_RELEASE" ] || skip 'there is no release build: cmake --preset quick'
+    [ -x "$DDBLOCK_RELEASE" ] || skip 'there is no release build: cmake --preset release-tests'
 }
 
 # with_wall_clock SECONDS COMMAND…: runs the command with a wall clock that is so far ahead. AddressSanitizer must
