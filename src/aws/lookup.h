@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#include "aws/shared_files.h"
+#include "aws/config.h"
 
 struct lookup {
     const struct aws_settings *settings; /* the options and the environment */

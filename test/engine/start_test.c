@@ -58,7 +58,7 @@ static void submit(struct backend *store, const struct submission *submission)
     atomic_fetch_add(&((struct mute_store *)store)->submitted, 1);
 }
 
-static void wait(struct backend *store, struct instant until)
+static void wait_for_reply(struct backend *store, struct instant until)
 {
     waker_wait(&((struct mute_store *)store)->waker, until);
 }
@@ -80,8 +80,11 @@ static void destroy(struct backend *store, bool forked)
     ((struct mute_store *)store)->forked = forked;
 }
 
-static const struct backend_operations operations = {
-    .submit = submit, .wait = wait, .take_reply = take_reply, .wake = wake, .destroy = destroy};
+static const struct backend_operations operations = {.submit = submit,
+                                                     .wait = wait_for_reply,
+                                                     .take_reply = take_reply,
+                                                     .wake = wake,
+                                                     .destroy = destroy};
 
 static int set_up(void **state)
 {

@@ -152,7 +152,7 @@ static void go_on(struct checker *checker, const struct history_event *event)
     acquisition->refused_ns = -1;
 }
 
-static void send(struct checker *checker, const struct history_event *event)
+static void note_sent(struct checker *checker, const struct history_event *event)
 {
     struct acquisition *acquisition = checker_acquisition(checker, event->acquisition);
 
@@ -278,7 +278,7 @@ bool checker_feed(struct checker *checker, const struct history_event *event)
         begin(checker, event);
         break;
     case HISTORY_SENT:
-        send(checker, event);
+        note_sent(checker, event);
         break;
     case HISTORY_WRITE:
         check_write(checker, event);

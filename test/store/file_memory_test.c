@@ -64,8 +64,8 @@ static struct store_reply submit(struct backend *store, const struct submission 
     return *reply;
 }
 
-static struct store_reply send(struct backend *store, const struct lock_id *id,
-                               struct request *request)
+static struct store_reply reply_to(struct backend *store, const struct lock_id *id,
+                                   struct request *request)
 {
     const struct submission submission = {.id = id, .owner = "tester", .request = request};
 
@@ -138,10 +138,10 @@ TEST(writing_fails_cleanly)
         id = make_id(name);
         assert_true(random_fill(&request.fresh, sizeof(request.fresh)));
         fail_after(i);
-        reply = send(store, id, &request);
+        reply = reply_to(store, id, &request);
         all_well = !has_failed;
         fail_after(-1);
-        seen = send(store, id, &look);
+        seen = reply_to(store, id, &look);
         assert_int_equal(seen.outcome.kind, OUTCOME_FOUND);
         if (reply.outcome.kind == OUTCOME_APPLIED) {
             assert_true(foreign_guid_is(&seen.outcome.record.guid, &request.fresh));
@@ -168,7 +168,7 @@ TEST(reading_fails_cleanly)
 
     temp_dir_make(&dir);
     assert_int_equal(open_file(dir.file, &store, NULL), DDBLOCK_OK);
-    assert_int_equal(send(store, id, &request).outcome.kind, OUTCOME_APPLIED);
+    assert_int_equal(reply_to(store, id, &request).outcome.kind, OUTCOME_APPLIED);
     backend_destroy(store, false);
     for (int i = 0; !all_well; i++) {
         struct request look = {.kind = REQUEST_READ};
@@ -177,7 +177,7 @@ TEST(reading_fails_cleanly)
         assert_true(i < ALLOCATIONS_MAX);
         assert_int_equal(open_file(dir.file, &store, NULL), DDBLOCK_OK);
         fail_after(i);
-        reply = send(store, id, &look);
+        reply = reply_to(store, id, &look);
         all_well = !has_failed;
         fail_after(-1);
         if (reply.outcome.kind == OUTCOME_FOUND) {
@@ -210,7 +210,7 @@ TEST(listing_fails_cleanly)
         struct request acquire = {.kind = REQUEST_ACQUIRE};
         struct lock_id *id = make_id((char[2]){(char)('a' + i), '\0'});
 
-        assert_int_equal(send(store, id, &acquire).outcome.kind, OUTCOME_APPLIED);
+        assert_int_equal(reply_to(store, id, &acquire).outcome.kind, OUTCOME_APPLIED);
         lock_id_destroy(id);
     }
     backend_destroy(store, false);

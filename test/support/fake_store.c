@@ -22,7 +22,7 @@ static void submit(struct backend *store, const struct submission *submission)
     fake->submitted++;
 }
 
-static void wait(struct backend *store, struct instant until)
+static void wait_for_reply(struct backend *store, struct instant until)
 {
     (void)store;
     (void)until;
@@ -57,7 +57,7 @@ void fake_store_init(struct fake_store *fake, size_t capacity)
 {
     static const struct backend_operations operations = {
         .submit = submit,
-        .wait = wait,
+        .wait = wait_for_reply,
         .take_reply = take_reply,
         .wake = wake,
         .destroy = destroy,

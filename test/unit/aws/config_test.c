@@ -5,7 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "aws/shared_files.h"
+#include "aws/config.h"
 #include "support/fake_environment.h"
 #include "support/temp_dir.h"
 

@@ -34,7 +34,7 @@ static void submit(struct http_client *client, const struct http_request *reques
 }
 
 /* Time passes as it really does, but at most a little of it. */
-static void wait(struct http_client *client, struct instant until)
+static void wait_until(struct http_client *client, struct instant until)
 {
     struct duration nap = duration_min(instant_until(clock_now(), until), duration_from_ms(10));
 
@@ -75,7 +75,7 @@ static void destroy(struct http_client *client, bool forked)
 
 static const struct http_operations OPERATIONS = {
     .submit = submit,
-    .wait = wait,
+    .wait = wait_until,
     .take_reply = take_reply,
     .wake = wake,
     .destroy = destroy,

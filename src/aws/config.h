@@ -1,6 +1,6 @@
-/* shared_files.h - AWS's shared files: ~/.aws/config and ~/.aws/credentials. */
-#ifndef AWS_SHARED_FILES_H
-#define AWS_SHARED_FILES_H
+/* config.h - AWS's shared files: ~/.aws/config and ~/.aws/credentials. */
+#ifndef AWS_CONFIG_H
+#define AWS_CONFIG_H
 
 #include <stdbool.h>
 

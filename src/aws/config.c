@@ -1,5 +1,5 @@
-/* shared_files.c - AWS's shared files: ~/.aws/config and ~/.aws/credentials. */
-#include "aws/shared_files.h"
+/* config.c - AWS's shared files: ~/.aws/config and ~/.aws/credentials. */
+#include "aws/config.h"
 
 #include <errno.h>
 #include <stdio.h>

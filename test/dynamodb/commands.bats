@@ -1,4 +1,4 @@
-# ministack.bats - runs commands.js on ministack, whichever the main emulator is. It needs the settings for backups.
+# commands.bats - runs commands.js on ministack, whichever the main emulator is. It needs the settings for backups.
 
 load ../support/common
 
