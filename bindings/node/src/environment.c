@@ -1,5 +1,5 @@
 /* environment.c - copies HOME and AWS's variables for the library, from the process or from
- * JavaScript. lib/environment.js chooses between the two. */
+ * JavaScript. lib/sdk/environment.js chooses between the two. */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/auxv.h>

@@ -7,7 +7,7 @@ const fs = require("fs");
 const TABLES = {
     acquire: require("../lib/options.js").FIELDS,
     client: require("../lib/config.js").FIELDS,
-    dynamodb: require("../lib/place.js").FIELDS,
+    dynamodb: require("../lib/sdk/place.js").FIELDS,
     table: require("../lib/table.js").FIELDS
 };
 

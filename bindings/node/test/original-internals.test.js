@@ -9,7 +9,7 @@ const { inspect } = require("util");
 
 const support = require("./support.js");
 const { FailClosed, FailOpen, LockClient } = require(support.PACKAGE);
-const { placeOf } = require(path.join(support.PACKAGE, "lib", "place.js"));
+const { placeOf } = require(path.join(support.PACKAGE, "lib", "sdk", "place.js"));
 const { DynamoDB } = require(path.join(__dirname, "node_modules", "@aws-sdk", "client-dynamodb"));
 
 const TABLE = { dynamodb: support.documentClient(), lockTable: "locks", partitionKey: "id" };

@@ -8,7 +8,7 @@
 const { text } = require("stream/consumers");
 
 const { errorOf } = require("../errors.js");
-const { isSdk2, serviceOf } = require("../place.js");
+const { isSdk2, serviceOf } = require("../sdk/place.js");
 const { resultOfSdk2, senderOf } = require("./fallback.js");
 
 /** @typedef {{ httpStatus: number, body: string }} Refusal any reply but a success */

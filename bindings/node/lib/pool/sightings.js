@@ -2,7 +2,7 @@
  * a client that tries a lock now and then might never observe a dead holder for a whole lease, and so never take over. */
 "use strict";
 
-const { loadAddon } = require("./native.js");
+const { loadAddon } = require("../native.js");
 
 /* The library remembers as many locks (src/engine/loop/sightings.c). */
 const LOCKS_MAX = 16384;

@@ -13,12 +13,12 @@ const { clearTimeout, setTimeout } = require("timers"); /* These stay real if a 
 const { isMainThread } = require("worker_threads");
 
 const { descriptorLimit, freeDescriptors } = require("./descriptors.js");
-const { lateEndpointCheck } = require("./environment.js");
-const { warnOnce } = require("./errors.js");
+const { lateEndpointCheck } = require("../sdk/environment.js");
+const { warnOnce } = require("../errors.js");
 const { IdleList } = require("./idle.js");
-const { loadAddon } = require("./native.js");
+const { loadAddon } = require("../native.js");
 const { Sightings } = require("./sightings.js");
-const { openStore } = require("./store.js");
+const { openStore } = require("../store.js");
 
 /* A store has up to two threads, and with one client up to this many descriptors. */
 const STORE_DESCRIPTORS = 10;

@@ -8,8 +8,8 @@
  * releases. Mixing the two environments would send a test's keys with the shell's token, or to the shell's endpoint. */
 "use strict";
 
-const { warnOnce } = require("./errors.js");
-const { loadAddon } = require("./native.js");
+const { warnOnce } = require("../errors.js");
+const { loadAddon } = require("../native.js");
 
 const PROFILE_VARIABLES = ["AWS_PROFILE", "AWS_CONFIG_FILE", "HOME"];
 
