@@ -17,8 +17,7 @@ bool cells_is_free(const ddblock_info *info)
 /* What may be another client's lock is called neither "free" nor "no lock", unlike in JSON. */
 static const char *state_text(const struct listed *lock)
 {
-    if (!info_is_held(&lock->info) &&
-        (lock->info.defect == NO_GUID_DEFECT || names_other_client(lock->info.defect))) {
+    if (!info_is_held(&lock->info) && names_other_client(lock->info.defect)) {
         return "unknown";
     }
     return info_is_pause(&lock->info) ? "paused" : state_word(&lock->info, lock->stale);

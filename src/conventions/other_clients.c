@@ -25,7 +25,8 @@ const struct other_client OTHER_CLIENTS[] = {
      * AmazonDynamoDBLockClientOptions.java. */
     {
         ITEMS("awslabs' lock client for Java", "recordVersionNumber", "leaseDuration", "ownerName"),
-        KEYS("awslabs' lock client for Java or Go's dynamolock", "key", NULL),
+        .partition_key = "key",
+        .keys_user = "awslabs' lock client for Java or Go's dynamolock",
         .owner = "ownerName",
     },
     /* python_dynamodb_lock 0.9.1, python_dynamodb_lock.py. */
@@ -53,8 +54,6 @@ const struct other_client OTHER_CLIENTS[] = {
     },
     {.item_defect = NULL},
 };
-
-const char NO_GUID_DEFECT[] = "it has no guid, so it is another program's record";
 
 const struct other_client *other_client_with_keys(const char *partition_key, const char *sort_key)
 {

@@ -19,16 +19,13 @@ struct other_client {
     const char *partition_key; /* its default name; NULL if another row has the same keys */
     const char *sort_key;      /* "": there is none; NULL: there may be one of any name */
     const char *keys_user;     /* who uses these keys, for messages */
-    /* The defect of any other item without a guid in a table with these keys. */
+    /* The defect of any other item without a guid in a table with these keys. It is NULL if a list
+     * reads the client's attributes, and so can tell its locks from other items. */
     const char *keys_defect;
 };
 
 /* The last row has no item_defect. The first row that fits an item applies. */
 extern const struct other_client OTHER_CLIENTS[];
-
-/* The defect of an item without a guid that fits no row. In a list, it may still be the lock of a
- * client whose keys were renamed. */
-extern const char NO_GUID_DEFECT[];
 
 /* Returns the client whose tables have these keys, or NULL. sort_key is "" if there is none. */
 const struct other_client *other_client_with_keys(const char *partition_key, const char *sort_key);

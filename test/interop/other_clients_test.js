@@ -173,9 +173,20 @@ describe("other lock clients", { concurrency: 2, skip: !ENDPOINT && "there is no
 
             await table.put(PYTHON);
             assertWarns(await table.says("break --yes LOCK", 78), "python_dynamodb_lock");
-            assert.match(await table.says("list"), / unknown +it has no guid/);
+            assert.match(await table.says("list"), / no lock +it has no guid/);
             await table.put({ ...PYTHON, owner_name: undefined });
             assert(!(await table.says("doctor") + await table.says("show LOCK")).includes(ADVICE));
+        }
+    });
+
+    test("an application's own row is no lock", async t =>
+    {
+        for (const key of ["id", "key"])
+        {
+            const table = await newTable(t, [key]);
+
+            await table.put({ email: { S: "anna" } });
+            assert.match(await table.says("list"), / no lock +it has no guid, so it is another program's record$/m);
         }
     });
 

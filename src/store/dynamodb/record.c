@@ -162,6 +162,7 @@ static void name_other_client(const struct dynamodb_table *table, struct bytes i
                               struct record *record)
 {
     const struct other_client *client;
+    struct attribute guid;
 
     for (client = OTHER_CLIENTS; client->item_defect != NULL; client++) {
         if ((record->defect != NULL || client->joins_our_items) && has_format_of(item, client)) {
@@ -172,9 +173,9 @@ static void name_other_client(const struct dynamodb_table *table, struct bytes i
             return;
         }
     }
-    if (record->kind == RECORD_STRANGER && record->defect == NO_GUID_DEFECT) {
+    if (record->kind == RECORD_STRANGER && !attribute_find(item, "guid", &guid)) {
         client = other_client_with_keys(table->partition_key, table->sort_key);
-        if (client != NULL) {
+        if (client != NULL && client->keys_defect != NULL) {
             record->defect = client->keys_defect;
         }
     }
@@ -194,7 +195,7 @@ static const char *read_lock(struct bytes item, struct record *record)
     if (has_guid) {
         defect = read_guid(&attribute, record);
     } else {
-        defect = NO_GUID_DEFECT;
+        defect = "it has no guid, so it is another program's record";
     }
     if (!is_open && defect == NULL && !attribute_find(item, "owner", &attribute)) {
         record->kind = RECORD_STRANGER;
