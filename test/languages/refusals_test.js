@@ -45,8 +45,10 @@ const CASES = [
 
 /* What Node.js says, and what Python says in its place. */
 const NOUNS = [
+    ["String(x)", "str(x)"], ["Array.from", "list"], ["a Map, use Object.fromEntries", "pairs, use dict"],
+    [/a string, use Buffer.*/g, "a Binary, use bytes(x)"], ["true", "True"], ["false", "False"],
     ["a Buffer, a typed array or an ArrayBuffer", "bytes"], ["an object", "a dict"], ["an array", "a list"], [/array/gi, "list"],
-    ["Object", "dict"], ["null", "None"], ["not string", "not str"], ["number", "int"], ["boolean", "bool"],
+    ["Object", "dict"], ["null", "None"], ["not string", "not str"], ["not number", "not int"], ["boolean", "bool"],
     [/a DocumentClient.*/g, "boto3.resource, pass plain=True"], [/\{ (\w+):/g, '{"$1":'], ["{ ", "{"], [" }", "}"]
 ];
 
@@ -61,7 +63,7 @@ for items, _ in json.load(sys.stdin):
         print(error)
 `;
 
-test("both packages refuse wrong items alike, and show no value", () =>
+test("both packages refuse wrong items alike, name a remedy, and show no value", () =>
 {
     const env = { ...process.env, PYTHONPATH: `${RELEASE_BUILD}/bindings/python` };
     const inPython = execFileSync("python3", ["-c", PYTHON], { env, input: JSON.stringify(CASES), encoding: "utf8" }).split("\n");
@@ -69,6 +71,7 @@ test("both packages refuse wrong items alike, and show no value", () =>
     CASES.forEach(([items, part], i) => assert.throws(() => requestOf(items), ({ message }) =>
     {
         assert.strictEqual(NOUNS.reduce((text, [ours, theirs]) => text.replaceAll(ours, theirs), message), inPython[i]);
+        assert.match(message, /\. [A-Z]/, `no second sentence gives a remedy: ${message}`);
         return message.includes(part) && !message.includes("secret");
     }));
 });

@@ -75,12 +75,12 @@ function kindOf(value)
     return typeof value === "object" ? Object.getPrototypeOf(value)?.constructor?.name || "Object" : typeof value;
 }
 
-/** @type {(path: string, wanted: string, value: any, remedy?: string, found?: string) => Error} */
+/** @type {(path: string, wanted: string, value: any, remedy: string, found?: string) => Error} */
 function wrongValue(path, wanted, value, remedy, found = kindOf(value))
 {
     const advice = typeof value?.then === "function" ? "Await it first" : remedy;
 
-    return errorOf("INVALID", `${path} must be ${wanted}, not ${found}${advice ? `. ${advice}` : ""}`);
+    return errorOf("INVALID", `${path} must be ${wanted}, not ${found}. ${advice}`);
 }
 
 /** @type {(path: string, depth: number) => void} */
@@ -97,7 +97,7 @@ function textOf(value, path)
 {
     if (typeof value !== "string")
     {
-        throw wrongValue(path, "a string", value);
+        throw wrongValue(path, "a string", value, "Pass text; for a number, use String(x)");
     }
     if (/\p{Surrogate}/u.test(value)) /* With the flag u, a pair is one character, and does not match. */
     {
@@ -112,7 +112,7 @@ function booleanOf(value, path)
 {
     if (typeof value !== "boolean")
     {
-        throw wrongValue(path, "a boolean", value);
+        throw wrongValue(path, "a boolean", value, "Use true or false for BOOL, and true for NULL");
     }
     return value;
 }
@@ -125,7 +125,8 @@ function base64Of(value, path)
 
     if (!ArrayBuffer.isView(view))
     {
-        throw wrongValue(path, "a Buffer, a typed array or an ArrayBuffer", value);
+        throw wrongValue(path, "a Buffer, a typed array or an ArrayBuffer", value,
+            "Pass binary data; for a string, use Buffer.from(x, encoding), and for a Blob, await x.arrayBuffer()");
     }
     return Buffer.from(view.buffer, view.byteOffset, view.byteLength).toString("base64");
 }
@@ -135,7 +136,7 @@ function listOf(list, path, convert)
 {
     if (!Array.isArray(list))
     {
-        throw wrongValue(path, "an array", list);
+        throw wrongValue(path, "an array", list, "Put the elements in one; for a set, use Array.from(x)");
     }
     return Array.from(list, (element, i) => convert(element, `${path}[${i}]`));
 }
@@ -145,7 +146,7 @@ function recordOf(record, path, convert)
 {
     if (!isRecord(record))
     {
-        throw wrongValue(path, "an object", record);
+        throw wrongValue(path, "an object", record, "Give each value a name; for a Map, use Object.fromEntries(x)");
     }
     return mapValues(record, (value, name) => convert(value, `${path}.${textOf(name, `each key in ${path}`)}`));
 }
@@ -265,17 +266,18 @@ function membersOf(members, path, required, marshall)
 function itemOf(item, path, marshall)
 {
     const oneAction = "one action, such as { Put: { ... } }";
+    const remedy = "Give each action an item of its own, and put its members inside the action";
 
     if (!isRecord(item))
     {
-        throw wrongValue(path, `an object with ${oneAction}`, item);
+        throw wrongValue(path, `an object with ${oneAction}`, item, remedy);
     }
     const names = membersIn(item);
     const [action] = names;
 
     if (names.length !== 1)
     {
-        throw errorOf("INVALID", `${path} must be an object with ${oneAction}, but it has ${names.join(", ") || "none"}`);
+        throw errorOf("INVALID", `${path} must be an object with ${oneAction}, but it has ${names.join(", ") || "none"}. ${remedy}`);
     }
     if (!isRecord(item[action]))
     {
@@ -295,7 +297,7 @@ function requestOf(items, marshall)
 {
     if (!Array.isArray(items))
     {
-        throw wrongValue("items", "the array of TransactItems", items);
+        throw wrongValue("items", "the array of TransactItems", items, "Pass only the array, such as [{ Put: { ... } }]");
     }
     if (items.length === 0)
     {

@@ -70,7 +70,7 @@ const PROMISE = Promise.resolve("secret");
 /* test/languages/refusals_test.js has more cases, whose messages it compares with Python's. */
 const REFUSED = [
     ...UNTYPED.map(value => [put(value), /^items\[0\]\.Put\.Item\.value must be a typed value.*, not .*\{ marshall \}/]),
-    ...WRONG_CONTENT.map(value => [put(value), RegExp(`Item\\.value\\.${Object.keys(value)}(\\[\\d\\])? must be .*, not \\w+$`)]),
+    ...WRONG_CONTENT.map(value => [put(value), RegExp(`Item\\.value\\.${Object.keys(value)}(\\[\\d\\])? must be .*, not \\w+\\. \\w`)]),
     ...[undefined, { TransactItems: add("x") }, add("x")[0], "[]"].map(items => [items, /array of TransactItems, not/]),
     ...[null, {}, add("y"), add("y")[0].Update, { Put: null }, { Put: {}, Delete: {} }, { ToolboxItem: {} }].map(item =>
         [[...add("x"), item], /^items\[1\].* one action/]),
@@ -80,7 +80,7 @@ const REFUSED = [
     ...[null, false, () => {}].map(ConditionExpression => [add("x", { ConditionExpression }), /ConditionExpression must be a string/]),
     ...[PROMISE, [PROMISE], [{ Put: PROMISE }], add("x", { Key: PROMISE }), put(PROMISE), put({ S: PROMISE })].map(items =>
         [items, /not Promise\. Await it first$/]),
-    [[{ ...add("y")[0], ConditionExpression: "secret" }], /but it has Update, ConditionExpression$/],
+    [[{ ...add("y")[0], ConditionExpression: "secret" }], /but it has Update, ConditionExpression\. Give each/],
     [[], /^items must not be empty/],
     [Array(1), /^items\[0\] must be .*, not undefined/],
     [add("x", { TableName: undefined }), /Update lacks TableName/],
