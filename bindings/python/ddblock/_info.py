@@ -121,7 +121,7 @@ class LockInfo:
         self.job: JobInfo | None = _job(job) if job is not None and job.run_count else None
         """The job's history, if the lock is a job's. Only show() and list() fill this in."""
         self.defect: str | None = info.defect.decode() if info.defect else None
-        """What is wrong with a "bad" item."""
+        """What is wrong with a "bad" item, or which other lock client has written to the item."""
 
         # break_lock() passes this copy to ddblock_break. The version in it is a secret that allows
         # anyone to release the lock, so repr() leaves it out.

@@ -172,7 +172,8 @@ const char *http_curl_trust_name(const struct http_curl_trust *trust)
 }
 
 /* libcurl passes on OpenSSL's verdict, whose codes are listed in X509_STORE_CTX_get_error(3):
- * https://curl.se/libcurl/c/CURLINFO_SSL_VERIFYRESULT.html. */
+ * see ossl_connect_step2() in lib/vtls/openssl.c of curl 8.14.1. A libcurl that uses GnuTLS has
+ * other codes, so its error gets no remedy. */
 static bool has_unknown_ca(CURL *easy, CURLINFO peer)
 {
     long verdict = X509_V_OK;
