@@ -36,7 +36,7 @@ class Sdk
 
     async getItem()
     {
-        return {};
+        return { $metadata: { httpStatusCode: 200 } };
     }
 
     async putItem(input)
@@ -59,7 +59,7 @@ class Sdk
 
             this.attempts.push({ ...input, abortSignal, ms: host.clock.nowMs });
             return { response: await fate() };
-        })();
+        })({ input });
 
         return { $metadata: { httpStatusCode: response.statusCode } };
     }

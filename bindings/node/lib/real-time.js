@@ -4,6 +4,7 @@
  * @sinonjs/fake-timers). If they do so before this package is loaded, it never sees the real ones. */
 "use strict";
 
+const { setImmediate } = require("timers");
 const { MessageChannel } = require("worker_threads");
 
 /** Like setTimeout, but returns a function that cancels the timer.
@@ -25,14 +26,20 @@ function startTimer(callback, ms)
     return () => { Atomics.notify(cell, 0); };
 }
 
-/** Resolves after all the promises that need no further event have settled.
- * @returns {Promise<void>} */
-function nextEvent()
+async function nextMessage()
 {
     const { port1, port2 } = new MessageChannel();
 
     port2.postMessage(undefined);
-    return new Promise(resolve => port1.once("message", resolve)).then(() => port1.close());
+    await new Promise(resolve => port1.once("message", resolve));
+    port1.close();
+}
+
+/** Resolves after all the promises that need no further event have settled, and at the latest with the next immediate.
+ * @returns {Promise<void>} */
+function nextEvent()
+{
+    return Promise.any([new Promise(resolve => setImmediate(resolve)), nextMessage()]);
 }
 
 module.exports = { nextEvent, startTimer };

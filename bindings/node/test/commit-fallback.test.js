@@ -40,6 +40,44 @@ testWithFront("a mock behind a DocumentClient of SDK 2 is refused", async (front
     }
 });
 
+testWithFront("a hand-written mock is refused, and gets the heartbeats of dynamodb-lock-client", async front =>
+{
+    const place = { endpoint: front.config.dynamodb.endpoint, region: "us-east-1", credentials: { ...support.KEYS } };
+    let last;
+    const send = async ({ input }) => { last = input; return {}; };
+    const mocks = [
+        Object.assign(new sdk3.DynamoDBClient(place), { send }),
+        new class extends sdk3.DynamoDBClient { send(command) { return send(command); } }(place),
+        Object.assign(new (support.sdk2().DynamoDB)(place), { makeRequest: (_, input) => ({ promise: () => send({ input }) }) })
+    ];
+
+    for (const dynamodb of mocks)
+    {
+        const lock = await new bare.FailOpen({ ...front.config, dynamodb }).acquireLock("a");
+
+        await assert.rejects(bare.commit(lock, add("x")), { status: "INVALID", message: /mocked/ });
+        await lock.ensure(front.config.leaseDurationMs).catch(() => {}); /* This sends a heartbeat. */
+        assert.match(last.ConditionExpression, /:guid$/);
+    }
+    const dynamodb = Object.assign(support.documentClient(), { transactWrite() {} });
+    const lock = await new bare.FailOpen({ ...front.config, dynamodb }).acquireLock("a");
+
+    await assert.rejects(bare.commit(lock, add("x")), { status: "INVALID", message: /mocked/ });
+});
+
+test("a refused commit settles before the program's next immediate", async () =>
+{
+    for (let round = 0; round < 10; round++)
+    {
+        let status;
+
+        await assert.rejects(bare.commit([], []), { status: "INVALID" });
+        bare.commit([], []).catch(error => { status = error.status; });
+        await new Promise(setImmediate);
+        assert.strictEqual(status, "INVALID");
+    }
+});
+
 for (const [way, directory] of Object.entries({ "with": support.PACKAGE, "without": copy }))
 {
     testWithFront(`${way} the addon, commits settle and the process ends, if the package is loaded under fake timers`, async front =>

@@ -147,9 +147,12 @@ function testSdk3(title, ddblock, DynamoDB, more)
     {
         #repeating = repeating;
 
-        send(...given)
+        /* SDK 3.1 adds to the command's middleware, and refuses to add the same again. */
+        send(command, options)
         {
-            return this.#repeating(() => super.send(...given));
+            const stack = command.middlewareStack;
+
+            return this.#repeating(() => super.send(Object.assign(command, { middlewareStack: stack.clone() }), options));
         }
     }
 
@@ -173,6 +176,48 @@ function testSdk3(title, ddblock, DynamoDB, more)
 
         await ddblock.commit(lock, add(name), PATIENT);
         assert.deepStrictEqual(front.applied, [name]);
+    });
+    testWrappers(title, ddblock, DynamoDB);
+}
+
+/* These clients send a request past the hook of its attempt, or through the hook of another. */
+function testWrappers(title, ddblock, DynamoDB)
+{
+    class Rebuilding extends DynamoDB
+    {
+        send(command, options)
+        {
+            return super.send(command, options).catch(() => super.send(new command.constructor(command.input), options));
+        }
+    }
+
+    class WithoutOptions extends DynamoDB
+    {
+        send(command)
+        {
+            return super.send(command);
+        }
+    }
+
+    testWithLock(`${title}: no refusal counts if a new command follows it`, ddblock, place => new Rebuilding(place), async (front, lock) =>
+    {
+        for (const fates of [[isThrottled, arrives], [isDenied, arrives], [isDenied, losesReply, isDenied, arrives]])
+        {
+            const name = script(front, fates);
+
+            assert.strictEqual(await codeOf(ddblock.commit(lock, add(name), PATIENT)), "OK");
+            assertPromise((await support.item("data", { id: name })).n === 1, "a commit was applied twice");
+        }
+    });
+
+    const caching = place => new WithoutOptions({ ...place, cacheMiddleware: true });
+
+    testWithLock(`${title}: a cached hook leaves later transactions alone`, ddblock, caching, async (front, lock, dynamodb) =>
+    {
+        await ddblock.commit(lock, add("first"), PATIENT);
+        await dynamodb.transactWriteItems({ TransactItems: add("own") });
+        await ddblock.commit(lock, add("second"), PATIENT);
+        assert.deepStrictEqual(front.applied, ["first", "own", "second"]);
     });
 }
 

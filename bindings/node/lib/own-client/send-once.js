@@ -5,14 +5,12 @@
  * refusal. The hook belongs to the request, so the program's own requests keep their retries. */
 "use strict";
 
-const { text } = require("stream/consumers");
-
 const { errorOf } = require("../errors.js");
 const { isSdk2, serviceOf } = require("../sdk/place.js");
-const { resultOfSdk2, senderOf } = require("./fallback.js");
+const { isRealSuccess, resultOfSdk2, senderOf } = require("./fallback.js");
 
 /** @typedef {{ httpStatus: number, body: string }} Refusal any reply but a success */
-/** @typedef {(service: any, input: object, abortSignal: AbortSignal, admit: () => void) => Promise<Refusal | undefined>} Send */
+/** @typedef {(service: any, input: any, abortSignal: AbortSignal, admit: () => void) => Promise<Refusal | undefined>} Send */
 
 /** Our listeners run after the SDK's. An exception in "sign" skips the sending, which abort() does not do while the request
  * waits for credentials (lib/request.js in aws-sdk).
@@ -40,46 +38,77 @@ async function sendInSdk2(service, input, abortSignal, admit)
     }
 }
 
+/** Old bundlers do not know the module stream/consumers, which has this function.
+ * @param {AsyncIterable<Uint8Array>} stream */
+async function textOf(stream)
+{
+    const chunks = [];
+
+    for await (const chunk of stream)
+    {
+        chunks.push(Buffer.from(chunk));
+    }
+    return Buffer.concat(chunks).toString();
+}
+
 /** A command's middleware with the last step and the lowest priority runs below all of the client's (sort and concat in
  * MiddlewareStack.js of @smithy/core).
  * @type {Send} */
-function sendInSdk3(service, input, abortSignal, admit)
+async function sendInSdk3(service, input, abortSignal, admit)
 {
-    return new Promise((resolve, reject) =>
+    /* The SDK does not retry after this error, and so keeps its quota of retries for the heartbeats. */
+    const failed = new Error("an attempt of ddblock's commit has failed");
+    let refusal;
+    let cause;
+
+    const hook = next => async args =>
     {
-        const hook = next => async args =>
+        if (args.input?.ClientRequestToken !== input.ClientRequestToken)
         {
-            try
-            {
-                admit();
-                const result = await next(args);
-
-                if (result.response.statusCode === 200)
-                {
-                    return result;
-                }
-                resolve({ httpStatus: result.response.statusCode, body: await text(result.response.body) });
-            }
-            catch (error)
-            {
-                reject(error);
-            }
-            /* The SDK does not retry after this error, and so keeps its quota of retries for the heartbeats. */
-            throw new Error("an attempt of ddblock's commit has failed");
-        };
-
-        function send(command, options)
-        {
-            command.middlewareStack.add(hook, { step: "deserialize", priority: "low" });
-            return service.send(command, options);
+            return next(args); /* With cacheMiddleware, the SDK may keep the hook for later transactions. */
         }
+        try
+        {
+            admit();
+            const result = await next(args);
 
-        /* The class DynamoDB makes the command itself, and passes it to this.send. A program's wrapper may swallow an
-         * error, so a success needs its HTTP status. */
-        senderOf(Object.create(service, { send: { value: send } }))("transactWriteItems", input, { abortSignal })
-            .then(output => (output?.$metadata?.httpStatusCode === 200 ? resolve(undefined)
-                : reject(errorOf("IN_DOUBT", "the client's result has no HTTP status", "MissingReply"))), reject);
-    });
+            if (result.response.statusCode === 200)
+            {
+                return result;
+            }
+            refusal = { httpStatus: result.response.statusCode, body: await textOf(result.response.body) };
+        }
+        catch (error)
+        {
+            cause ??= error;
+        }
+        throw failed;
+    };
+
+    /* The class DynamoDB makes the command itself, and passes it to this.send. */
+    function send(command, options)
+    {
+        command.middlewareStack.add(hook, { step: "deserialize", priority: "low" });
+        return service.send(command, options);
+    }
+
+    try
+    {
+        if (isRealSuccess(await senderOf(Object.create(service, { send: { value: send } }))("transactWriteItems", input, { abortSignal })))
+        {
+            return undefined;
+        }
+    }
+    catch (error)
+    {
+        /* A wrapper that ends with another error may have repeated the request as a new command, without the hook. */
+        if (error === failed && refusal !== undefined)
+        {
+            return refusal;
+        }
+        throw cause ?? error;
+    }
+    throw errorOf("IN_DOUBT", "the client's result has no HTTP status", "MissingReply");
 }
 
 /** Resolves to undefined if the transaction was applied, or to any other reply. Rejects if there is no reply to rely on.
