@@ -22,7 +22,10 @@ def _remedy(value: Any) -> str:
     if isinstance(value, float):
         return "Use Decimal(str(x))"
     if isinstance(value, (int, Decimal)):
-        return "Use a number of up to 38 digits within DynamoDB's range, or a string"
+        return (
+            "Use a number of up to 38 digits within DynamoDB's range, or a string. If it came "
+            "from a float, use Decimal(str(x))"
+        )
     if isinstance(value, (set, frozenset)):
         return "A set must hold only str, only bytes, or only int and Decimal of up to 38 digits"
     return "Convert it to str, bytes, int, Decimal, bool, None, a list, a dict or a set"
