@@ -9,6 +9,7 @@
 #include "commands/frame.h"
 #include "commands/question.h"
 #include "conventions/bounds.h"
+#include "conventions/other_clients.h"
 #include "inspect/holder.h"
 #include "inspect/paused.h"
 #include "lock/waiting.h"
@@ -16,7 +17,6 @@
 #include "output/message.h"
 #include "report/report.h"
 #include "values/duration.h"
-#include "conventions/other_clients.h"
 
 /* How long and how often to poll for a heartbeat before asking for confirmation. With the default
  * lease, a heartbeat comes within this time. */

@@ -5,13 +5,13 @@
 #include "base/clock.h"
 #include "commands/commands.h"
 #include "commands/frame.h"
+#include "conventions/other_clients.h"
 #include "inspect/cells.h"
 #include "inspect/listing.h"
 #include "output/exit.h"
 #include "output/message.h"
 #include "report/lock_json.h"
 #include "values/duration.h"
-#include "conventions/other_clients.h"
 
 struct list {
     struct location location;

@@ -6,12 +6,12 @@
 #include "commands/commands.h"
 #include "commands/frame.h"
 #include "commands/question.h"
+#include "conventions/other_clients.h"
 #include "ddblock_private.h"
 #include "inspect/job_state.h"
 #include "output/exit.h"
 #include "output/message.h"
 #include "report/job_report.h"
-#include "conventions/other_clients.h"
 
 struct reset {
     struct location location;

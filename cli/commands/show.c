@@ -6,13 +6,13 @@
 #include "base/text.h"
 #include "commands/commands.h"
 #include "commands/frame.h"
+#include "conventions/other_clients.h"
 #include "ddblock_private.h"
 #include "inspect/paused.h"
 #include "output/exit.h"
 #include "output/message.h"
 #include "report/job_report.h"
 #include "report/lock_json.h"
-#include "conventions/other_clients.h"
 
 struct show {
     struct location location;

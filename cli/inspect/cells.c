@@ -3,10 +3,10 @@
 
 #include <inttypes.h>
 
+#include "conventions/other_clients.h"
 #include "inspect/holder.h"
 #include "inspect/names.h"
 #include "inspect/paused.h"
-#include "conventions/other_clients.h"
 
 bool cells_is_free(const ddblock_info *info)
 {

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "conventions/other_clients.h"
 #include "conventions/owner.h"
 #include "inspect/holder.h"
 #include "inspect/job_state.h"
@@ -14,7 +15,6 @@
 #include "inspect/paused.h"
 #include "output/escape.h"
 #include "values/duration.h"
-#include "conventions/other_clients.h"
 
 struct reporter {
     change_function told;

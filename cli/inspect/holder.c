@@ -7,8 +7,8 @@
 
 #include "base/clock.h"
 #include "conventions/liveness.h"
-#include "inspect/paused.h"
 #include "conventions/other_clients.h"
+#include "inspect/paused.h"
 
 enum { WIDE_TERMINAL = 100 };
 

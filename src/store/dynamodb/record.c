@@ -3,11 +3,11 @@
 
 #include "base/array.h"
 #include "base/text.h"
+#include "conventions/other_clients.h"
 #include "wire/attribute.h"
 #include "wire/base64.h"
 #include "wire/decimal.h"
 #include "wire/json_text.h"
-#include "conventions/other_clients.h"
 
 /* The longest lease that we accept from an item. The npm package dynamodb-lock-client reads the
  * lease as a double, in which larger whole numbers are not exact. */

@@ -8,8 +8,8 @@
 #include "base/status.h"
 #include "base/text.h"
 #include "conventions/option_names.h"
-#include "store/dynamodb/request.h"
 #include "conventions/other_clients.h"
+#include "store/dynamodb/request.h"
 
 /* Enough for a key's name of 64 bytes with its type, and the words before it. */
 enum { KEY_TEXT_SIZE = 96 };
