@@ -58,20 +58,6 @@ for (const [name, dynamodb] of Object.entries({
     });
 }
 
-test("another client's item is left alone, with the advice to use another table", async () =>
-{
-    const id = { id: "foreign", sort: 0 };
-    const Item = { ...id, lockedBy: "web1" };
-    const client = new bare.FailOpen({ ...TABLE, dynamodb: new sdk3.DynamoDB(PLACE), leaseDurationMs: 20000 });
-    const isAdvised = () => warnings.some(warning => warning.includes("a table of its own"));
-
-    await support.documentClient().put({ TableName: "locks", Item }).promise();
-    assert(!isAdvised());
-    await assert.rejects(client.acquireLock(id), { name: /^(Validation|Serialization)Exception$/ });
-    assert.deepStrictEqual(await support.item("locks", id), Item);
-    assert(isAdvised());
-});
-
 test("with and without the addon, a holder has the time of its acquisition if the library wrote it", async () =>
 {
     const id = { id: "since", sort: 0 };
@@ -264,6 +250,20 @@ for (const platform of ["darwin", "win32"])
         assert.strictEqual(code, 1);
     });
 }
+
+test("another client's item is left alone, with the advice to use another table", async () =>
+{
+    const id = { id: "foreign", sort: 0 };
+    const Item = { ...id, lockedBy: "web1" };
+    const client = new bare.FailOpen({ ...TABLE, dynamodb: new sdk3.DynamoDB(PLACE), leaseDurationMs: 20000 });
+    const isAdvised = () => warnings.some(warning => warning.includes("a table of its own"));
+
+    await support.documentClient().put({ TableName: "locks", Item }).promise();
+    assert(!isAdvised());
+    await assert.rejects(client.acquireLock(id), { name: /^(Validation|Serialization)Exception$/ });
+    assert.deepStrictEqual(await support.item("locks", id), Item);
+    assert(isAdvised());
+});
 
 test("npm is not told to refuse other systems", () =>
 {
