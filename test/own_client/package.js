@@ -15,7 +15,7 @@ const START_UNIX_MS = Date.UTC(2030, 0);
  * @property {import("./clock.js").Clock} clock
  * @property {() => number} random
  * @property {number} [wallAheadMs] how far the wall clock has jumped
- * @property {boolean} [isStopped] both clocks stand still, although timers fire */
+ * @property {boolean} [isStopped] both clocks are frozen, although timers fire */
 /** @typedef {{ file: string, from: string, to: string }} Change replaces a text that occurs once in a file of lib/ */
 
 /** Returns what the package sees instead of Node's globals.
