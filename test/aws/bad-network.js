@@ -130,10 +130,10 @@ class BadNetwork
         this.change(faults);
         for (let index = 0; index < this.faults.nameServers; index++)
         {
-            const address = `${this.#prefix}.${53 + index}`;
+            const server = await serveNames(question => this.#lookUp(index, question));
 
-            this.#nameServers.push(await serveNames(address, question => this.#lookUp(index, question)));
-            fs.appendFileSync(path.join(this.directory, "resolv.conf"), `nameserver ${address}\n`);
+            this.#nameServers.push(server);
+            fs.appendFileSync(path.join(this.directory, "resolv.conf"), `nameserver ${server.address().address}\n`);
         }
     }
 

@@ -28,11 +28,12 @@ teardown() {
 
 # serve RULE…: adds a server to resolv.conf. name-server.js explains the rules.
 serve() {
-    local address=127.$((RANDOM % 254 + 1)).$((RANDOM % 254 + 1)).53
-    node "$ROOT/test/support/name-server.js" "$address" "$@" >"$address.log" 3>&- &
+    local address_file
+    address_file=$(mktemp address.XXXX)
+    node "$ROOT/test/support/name-server.js" "$@" >"$address_file" 3>&- &
     servers+=($!)
-    wait_until grep -q ready "$address.log"
-    echo "nameserver $address" >>resolv.conf
+    wait_until test -s "$address_file"
+    echo "nameserver $(cat "$address_file")" >>resolv.conf
 }
 
 configure() {

@@ -1,16 +1,18 @@
 /* name-server.js - a DNS server that gives the answers which a test asks for.
  *
- *     node test/support/name-server.js ADDRESS RULE…
+ *     node test/support/name-server.js RULE…
  *
- * Listens on port 53 of the address, the only port that /etc/resolv.conf knows, and prints "ready". A rule is
+ * Listens on port 53, the only port that /etc/resolv.conf knows, of a free loopback address, which it prints. A rule is
  * PATTERN=ANSWER or PATTERN=ANSWER,DELAY_MS. The first one whose regular expression matches "NAME A" or "NAME AAAA"
  * counts; without one, there is no such name. The answer is a key of CODES, or "silent". Only "found" has an address,
  * which is 127.0.0.1, and "alias" has only a CNAME (RFC 1035, section 4). */
 "use strict";
 
+const { randomInt } = require("crypto");
 const dgram = require("dgram");
 const { once } = require("events");
 
+const BIND_ATTEMPTS = 10; /* no address is free if another server listens on all of them */
 const HEADER_SIZE = 12;
 const TYPE_A = 1;
 const TYPE_CNAME = 5;
@@ -36,9 +38,28 @@ function record(type, data)
     return Buffer.from([0xc0, HEADER_SIZE, 0, type, 0, 1, 0, 0, 0, 60, 0, data.length, ...data]);
 }
 
+async function bindToFreeAddress(socket)
+{
+    for (let attempt = 1; ; attempt++)
+    {
+        try
+        {
+            await once(socket.bind(53, `127.${randomInt(1, 255)}.${randomInt(256)}.53`), "listening");
+            return;
+        }
+        catch (error)
+        {
+            if (error.code !== "EADDRINUSE" || attempt === BIND_ATTEMPTS)
+            {
+                throw error;
+            }
+        }
+    }
+}
+
 /* Starts a server, and returns its socket. decide("NAME A") returns { answer, delayMs, addresses }. The only address of
  * IPv6 that it knows is ::1. */
-async function serveNames(address, decide)
+async function serveNames(decide)
 {
     const server = dgram.createSocket("udp4");
     let closed = false;
@@ -60,20 +81,20 @@ async function serveNames(address, decide)
             setTimeout(() => closed || server.send(Buffer.concat([header, bytes, ...records]), from.port, from.address), delayMs);
         }
     });
-    await once(server.bind(53, address), "listening");
+    await bindToFreeAddress(server);
     return server;
 }
 
 if (require.main === module)
 {
-    const rules = process.argv.slice(3).map(rule => rule.split(/[=,]/));
+    const rules = process.argv.slice(2).map(rule => rule.split(/[=,]/));
 
-    serveNames(process.argv[2], question =>
+    serveNames(question =>
     {
         const [, answer, delayMs] = rules.find(([pattern]) => question.match(pattern)) ?? [];
 
         return { answer, delayMs };
-    }).then(() => console.log("ready"));
+    }).then(server => console.log(server.address().address));
 }
 
 module.exports = { serveNames };
