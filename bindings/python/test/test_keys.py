@@ -222,6 +222,9 @@ def test_sts_must_have_a_certificate_that_the_store_trusts(
         show(endpoint=dynamodb.url)
     assert sts.seen == []
     show(endpoint=dynamodb.url, ca_file=pem)
+    monkeypatch.setenv("AWS_CA_BUNDLE", pem)
+    show(endpoint=dynamodb.url)
+    assert len(sts.seen) == 2
 
 
 def test_sso_is_asked_for_the_profiles_account_and_role(home, dynamodb, services, start):
