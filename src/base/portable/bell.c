@@ -12,13 +12,13 @@
 enum { BELLS_MAX = 4096 };
 
 struct bell {
-    bool is_open;
-    bool has_rung;
     struct instant fires_at;
     pthread_cond_t changed;
-    int listener; /* -1: none */
     void *tag;
+    int listener;   /* -1: none */
     int taken_last; /* if this bell is a listener: the bell that listener_take looked at last */
+    bool is_open;
+    bool has_rung;
 };
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER; /* guards the next two */
