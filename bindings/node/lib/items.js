@@ -174,14 +174,20 @@ function attributeOf(typed, path, isMarshalled, depth = 0)
     return { [type]: TYPES[type](typed[type], contentPath, (each, inner) => attributeOf(each, inner, isMarshalled, depth + 1)) };
 }
 
+/** Returns undefined for a missing member without reading it, since a program's Proxy may throw then.
+ * @type {(value: any, name: string) => any} */
+function memberOf(value, name)
+{
+    return name in Object(value) ? value[name] : undefined;
+}
+
 /** Returns the remedy if the value is a NumberValue of either SDK, or a set of SDK 2. Only the SDK that made such a value
  * knows it, and of SDK 3 only the same copy (convertToAttr in @aws-sdk/util-dynamodb). Bundlers rename these classes, so they
  * are recognised by their members (NumberValue in that package; set.js and numberValue.js in aws-sdk/lib/dynamodb).
  * @type {(value: any) => string | undefined} */
 function remedyForSdkValue(value)
 {
-    /* A program's Proxy may throw if a missing member is read. */
-    const member = name => (name in Object(value) ? value[name] : undefined);
+    const member = name => memberOf(value, name);
 
     if (["NumberValue", "Set"].includes(member("wrapperName")) && typeof member("toJSON") === "function")
     {
@@ -196,20 +202,20 @@ function remedyForSdkValue(value)
 }
 
 /** Throws if marshall has made a map of an SDK's number or set, as another SDK's does with convertClassInstanceToMap.
- * typed is what has become of the plain value.
+ * Such a map has the member "value" or "values". typed is what has become of the plain value.
  * @type {(plain: any, typed: any, path: string) => void} */
 function checkSdkValues(plain, typed, path)
 {
     if (typed?.M !== undefined)
     {
-        const remedy = remedyForSdkValue(plain);
+        const remedy = "value" in typed.M || "values" in typed.M ? remedyForSdkValue(plain) : undefined;
         const members = isMap(plain) ? Object.fromEntries(plain) : plain;
 
         if (remedy !== undefined)
         {
             throw errorOf("INVALID", `${path} is an SDK's number or set, which this marshall would store as a map. ${remedy}`);
         }
-        Object.entries(typed.M).forEach(([name, each]) => checkSdkValues(members?.[name], each, `${path}.${name}`));
+        Object.entries(typed.M).forEach(([name, each]) => checkSdkValues(memberOf(members, name), each, `${path}.${name}`));
     }
     else if (typed?.L !== undefined && Array.isArray(plain))
     {
