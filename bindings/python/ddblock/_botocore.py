@@ -11,6 +11,7 @@ import datetime
 import importlib
 import json
 import os
+import time
 from http import HTTPStatus
 from pathlib import Path
 from typing import Any
@@ -76,7 +77,7 @@ def _ask_botocore(settings: Settings, check: Check) -> Answer:
         "after-call-error", lambda exception, **_: outages.append(_describe(exception))
     )
     try:
-        if (credentials := _load(settings, session)) is None:
+        if (credentials := _load(settings, session, check)) is None:
             return _message(HTTPStatus.NOT_FOUND, "boto3 finds no credentials there")
         return Answer(HTTPStatus.OK, _as_process_output(credentials))
     except Exception as error:
@@ -137,7 +138,18 @@ def _role_fetcher(settings: Settings, session: Any) -> Any:
     return kind(session.create_client, proof, settings["RoleArn"], extra_args=more)
 
 
-def _load(settings: Settings, session: Any) -> Any:
+def _container_provider(settings: Settings, check: Check) -> Any:
+    """Its fetcher retries without the session's events, so it is checked after each pause."""
+    from botocore import credentials, utils
+
+    def pause(seconds: float) -> None:
+        time.sleep(seconds)
+        check()
+
+    return credentials.ContainerProvider(settings, utils.ContainerMetadataFetcher(sleep=pause))
+
+
+def _load(settings: Settings, session: Any, check: Check) -> Any:
     """Returns botocore's credentials, or None."""
     from botocore import credentials, exceptions, httpsession, utils
 
@@ -146,7 +158,7 @@ def _load(settings: Settings, session: Any) -> Any:
         fetch = _role_fetcher(settings, session).fetch_credentials
         return credentials.DeferredRefreshableCredentials(fetch, provider)
     if provider == "container-role":
-        return credentials.ContainerProvider(environ=settings).load()
+        return _container_provider(settings, check).load()
     if provider == "iam-role":
         config = {"ec2_metadata_service_endpoint": settings["imds_url"]}
         fetcher = utils.InstanceMetadataFetcher(env={}, config=config)

@@ -275,6 +275,19 @@ def test_botocore_sends_once_and_reports_the_keys_expiry(services, tmp_path, mon
     assert len(services.seen) == 2
 
 
+@pytest.mark.needs("portable build", "on Linux, no keys need boto3")
+def test_a_containers_service_is_not_asked_again_once_the_library_has_given_up(services):
+    from ddblock._botocore import _ask_botocore
+
+    def give_up():
+        raise TimeoutError
+
+    services.status = 503
+    settings = {"provider": "container-role", "AWS_CONTAINER_CREDENTIALS_FULL_URI": services.url}
+    assert _ask_botocore(settings, give_up).status == 503
+    assert len(services.seen) == 1
+
+
 @pytest.mark.needs("portable build", "on Linux, the library runs the command")
 def test_a_command_has_a_time_limit(monkeypatch):
     from ddblock import _command
