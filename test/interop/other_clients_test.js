@@ -10,7 +10,7 @@ const { errorReply, tap } = require("../support/wiretap");
 
 const ENDPOINT = process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT;
 const ADVICE = "give ddblock a table of its own";
-const WRONG_WORDS = /\bfree\b|no lock|not a lock|not locks|nobody|no such|delet(e|ing) |well-formed/;
+const WRONG_WORDS = /\bfree\b|no lock|not a lock|not locks|\bnobody\b|no such|delet(e|ing) |well-formed/;
 
 const JAVA = { ownerName: { S: "host" }, leaseDuration: { S: "20000" }, recordVersionNumber: { S: "0b5c" } };
 const PYTHON = { owner_name: { S: "host" }, lease_duration: { N: "30" }, record_version_number: { S: "e66d" } };
