@@ -202,13 +202,14 @@ function remedyForSdkValue(value)
 }
 
 /** Throws if marshall has made a map of an SDK's number or set, as another SDK's does with convertClassInstanceToMap.
- * Such a map has the member "value" or "values". typed is what has become of the plain value.
+ * A map with members that the value lacks is the program's own conversion. typed is what has become of the plain value.
  * @type {(plain: any, typed: any, path: string) => void} */
 function checkSdkValues(plain, typed, path)
 {
     if (typed?.M !== undefined)
     {
-        const remedy = "value" in typed.M || "values" in typed.M ? remedyForSdkValue(plain) : undefined;
+        const isCopy = Object.keys(typed.M).every(name => name in Object(plain));
+        const remedy = isCopy ? remedyForSdkValue(plain) : undefined;
         const members = isMap(plain) ? Object.fromEntries(plain) : plain;
 
         if (remedy !== undefined)

@@ -165,7 +165,7 @@ testWithFront("what only resembles an SDK's value, or is converted by the progra
         [{ value: "250" }, marshall, { M: { value: { S: "250" } } }],
         [strict, marshall, { M: { a: { S: "b" } } }],
         [strict, replacing(each => ({ ...each, value: "c" })), { M: { a: { S: "b" }, value: { S: "c" } } }],
-        [ofSdk2, replacing(each => ({ decimal: String(each) })), { M: { decimal: { S: "250" } } }],
+        [ofSdk2, replacing(each => ({ value: String(each), unit: "kg" })), { M: { value: { S: "250" }, unit: { S: "kg" } } }],
         [{ wrapperName: "Set" }, marshall, { M: { wrapperName: { S: "Set" } } }],
         [NumberValue.from("250"), toMaps, { N: "250" }],
         [entity, viaJson, { M: { price: { N: "250" } } }],
