@@ -11,14 +11,15 @@ import datetime
 import importlib
 import json
 import os
-import time
 from http import HTTPStatus
 from pathlib import Path
 from typing import Any
 
 from ._command import output_of
 from ._courier import Answer, Errand
+from ._futex import Futex, until
 from ._stream import Check
+from ._waiting import run
 
 Settings = dict[str, str]
 
@@ -143,7 +144,7 @@ def _container_provider(settings: Settings, check: Check) -> Any:
     from botocore import credentials, utils
 
     def pause(seconds: float) -> None:
-        time.sleep(seconds)
+        run(until(Futex(), lambda: False, seconds), greenlets=False)  # time.sleep may be a mock
         check()
 
     return credentials.ContainerProvider(settings, utils.ContainerMetadataFetcher(sleep=pause))
