@@ -44,9 +44,12 @@ def test_threads_sell_a_stock_once_beside_failing_transactions() -> None:
     """moto undoes a transaction by restoring whole tables, which erases any concurrent write."""
     check = {"Key": {"id": "none"}, "ConditionExpression": "attribute_exists(id)"}
     failing = [{"ConditionCheck": {"TableName": name, **check}} for name in ("locks", "reports")]
+    # Threads that are first to use db.exceptions can each make their own classes: see
+    # create_client_exceptions in botocore/errorfactory.py.
+    cancelled = db.exceptions.TransactionCanceledException
 
     def sell(order: int) -> str:
-        with pytest.raises(db.exceptions.TransactionCanceledException):
+        with pytest.raises(cancelled):
             db.transact_write_items(TransactItems=failing)
         return reserve(order, "kettle")
 
