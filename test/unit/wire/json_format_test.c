@@ -10,9 +10,10 @@
 
 #define SECRET "s3cret"
 
-/* Through this pointer, the compiler lets a wrong format pass. */
-static ddblock_status (*const unchecked)(char **, ddblock_error *, const char *,
-                                         ...) = ddblock_json_format;
+/* Through this pointer, the compiler lets a wrong format pass. The optimiser would see through one
+ * that is not volatile. */
+static ddblock_status (*volatile unchecked)(char **, ddblock_error *, const char *,
+                                            ...) = ddblock_json_format;
 
 static char *json;
 static ddblock_error error;
