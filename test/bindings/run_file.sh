@@ -32,7 +32,6 @@ run_pytest() {
     export PYTHONPATH=$build/bindings/python${variant:+/$variant}
     cd "$root"
     find_sanitizer "$PYTHONPATH/ddblock/libddblock.so"
-    export TSAN_OPTIONS=${TSAN_OPTIONS-}:suppressions=$root/bindings/python/test/tsan.supp
     [[ $runtime != *libasan* ]] || export PYTHONMALLOC=malloc # C writes to futexes and structs in Python's objects
     LD_PRELOAD=$runtime "$venv/bin/pytest" -v -ra -c pyproject.toml --basetemp "${TMPDIR:-/tmp}/pytest.$$" "$file" || status=$?
     [ "$status" -ne 5 ] || echo "$file has no case whose name contains \"${DDBLOCK_TEST_CASE-}\""
