@@ -17,9 +17,8 @@ from typing import Any
 
 from ._command import output_of
 from ._courier import Answer, Errand
-from ._futex import Futex, until
 from ._stream import Check
-from ._waiting import run
+from ._waiting import sleep
 
 Settings = dict[str, str]
 
@@ -144,7 +143,7 @@ def _container_provider(settings: Settings, check: Check) -> Any:
     from botocore import credentials, utils
 
     def pause(seconds: float) -> None:
-        run(until(Futex(), lambda: False, seconds), greenlets=False)  # time.sleep may be a mock
+        sleep(seconds)
         check()
 
     return credentials.ContainerProvider(settings, utils.ContainerMetadataFetcher(sleep=pause))

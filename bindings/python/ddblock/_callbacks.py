@@ -14,10 +14,10 @@ import threading
 from typing import Any, Callable
 
 from . import _uwsgi
-from ._futex import Futex, until
+from ._futex import Futex
 from ._loops import Asyncio, Function, Hub, current_hub, hub_class
 from ._threads import Call, start_named_thread
-from ._waiting import is_main_thread, run
+from ._waiting import is_main_thread, sleep
 
 Starter = Callable[[str, Function], None]
 """Starts a callback, given a name for its thread. Raises RuntimeError if no thread can start."""
@@ -126,8 +126,7 @@ def _see_through(loop: Any, queue: collections.deque[_Posted]) -> None:
     """Waits until the loop has called the callbacks, and starts them itself if the loop ends."""
     stopped = 0.0
     while queue:
-        # This is a sleep that neither gevent nor a mock of time.sleep() can change.
-        run(until(Futex(), lambda: False, _LOOP_CHECK), greenlets=False)
+        sleep(_LOOP_CHECK)
         stopped = 0.0 if loop.is_running() else stopped + _LOOP_CHECK
         while queue and not queue[0].pending:
             queue.popleft()

@@ -276,7 +276,7 @@ def test_botocore_sends_once_and_reports_the_keys_expiry(services, tmp_path, mon
 
 
 @pytest.mark.needs("portable build", "on Linux, no keys need boto3")
-def test_a_containers_service_is_not_asked_again_once_the_library_has_given_up(services):
+def test_a_containers_service_is_not_asked_again_after_giving_up(services, monkeypatch):
     from ddblock._botocore import _ask_botocore
 
     def give_up():
@@ -284,8 +284,11 @@ def test_a_containers_service_is_not_asked_again_once_the_library_has_given_up(s
 
     services.status = 503
     settings = {"provider": "container-role", "AWS_CONTAINER_CREDENTIALS_FULL_URI": services.url}
+    mocked_sleeps = []
+    monkeypatch.setattr(time, "sleep", mocked_sleeps.append)
     assert _ask_botocore(settings, give_up).status == 503
     assert len(services.seen) == 1
+    assert not mocked_sleeps
 
 
 @pytest.mark.needs("portable build", "on Linux, the library runs the command")
