@@ -174,11 +174,19 @@ function attributeOf(typed, path, isMarshalled, depth = 0)
     return { [type]: TYPES[type](typed[type], contentPath, (each, inner) => attributeOf(each, inner, isMarshalled, depth + 1)) };
 }
 
-/** Returns undefined for a missing member without reading it, since a program's Proxy may throw then.
+/** Returns undefined for a member that is missing or cannot be read. A program's Proxy may create a missing member when it
+ * is read, or throw.
  * @type {(value: any, name: string) => any} */
 function memberOf(value, name)
 {
-    return name in Object(value) ? value[name] : undefined;
+    try
+    {
+        return name in Object(value) ? value[name] : undefined;
+    }
+    catch
+    {
+        return undefined;
+    }
 }
 
 /** Returns the remedy if the value is a NumberValue of either SDK, or a set of SDK 2. Only the SDK that made such a value
@@ -208,11 +216,10 @@ function checkSdkValues(plain, typed, path)
 {
     if (typed?.M !== undefined)
     {
-        const isCopy = Object.keys(typed.M).every(name => name in Object(plain));
-        const remedy = isCopy ? remedyForSdkValue(plain) : undefined;
+        const remedy = remedyForSdkValue(plain);
         const members = isMap(plain) ? Object.fromEntries(plain) : plain;
 
-        if (remedy !== undefined)
+        if (remedy !== undefined && Object.keys(typed.M).every(name => name in plain))
         {
             throw errorOf("INVALID", `${path} is an SDK's number or set, which this marshall would store as a map. ${remedy}`);
         }

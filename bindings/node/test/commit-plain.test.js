@@ -164,6 +164,8 @@ testWithFront("what only resembles an SDK's value, or is converted by the progra
         [new class NumberValue { value = "250"; }(), toMaps, { M: { value: { S: "250" } } }],
         [{ value: "250" }, marshall, { M: { value: { S: "250" } } }],
         [strict, marshall, { M: { a: { S: "b" } } }],
+        [new Proxy(strict, { has: () => true }), marshall, { M: { a: { S: "b" } } }],
+        [new Proxy(strict, { has: (_, name) => assert.fail(name) }), marshall, { M: { a: { S: "b" } } }],
         [strict, replacing(each => ({ ...each, value: "c" })), { M: { a: { S: "b" }, value: { S: "c" } } }],
         [ofSdk2, replacing(each => ({ value: String(each), unit: "kg" })), { M: { value: { S: "250" }, unit: { S: "kg" } } }],
         [{ wrapperName: "Set" }, marshall, { M: { wrapperName: { S: "Set" } } }],
