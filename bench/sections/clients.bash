@@ -159,26 +159,24 @@ measure_crashes() {
     awk '{ sum += $1 } END { print sum / NR }' "$scratch/crash-$who"-* >"$DATA/handoff-mean-$who"
 }
 
-# These works mostly sleep, so they overlap.
+# The short and the long waits of one client overlap, since they mostly sleep.
+measure_releases() {
+    local who=$1 pids=()
+    measure "$who" next "$(count 50 2)" "$(count 4 1)" "$(count 10000 1000)" 0 /dev/null "$(count 1000 50)" &
+    pids+=($!)
+    $smoke || measure "$who" next-long 100 1 10000 0 /dev/null 13000 &
+    pids+=($!)
+    wait_for "${pids[@]}"
+    ! $smoke || cp "$DATA/handoff-next-$who" "$DATA/handoff-next-long-$who"
+}
+
+# The clients take turns. Together they can keep two cores so busy that their waiters and heartbeats are late.
 section_handoff() {
-    local who pids=() lease clients=(ours slow "${clients[@]:1}")
-    lease=$(count 10000 1000)
+    local who clients=(ours slow "${clients[@]:1}")
     for who in "${clients[@]}"; do
-        measure "$who" next "$(count 50 2)" "$(count 4 1)" "$lease" 0 /dev/null "$(count 1000 50)" &
-        pids+=($!)
-        $smoke || measure "$who" next-long 100 1 "$lease" 0 /dev/null 13000 &
-        pids+=($!)
-        sleep "$(count 3 0)" # starting them keeps the cores busy
+        measure_releases "$who"
+        measure_crashes "$who"
     done
-    wait_for "${pids[@]}"
-    pids=()
-    for who in "${clients[@]}"; do
-        ! $smoke || cp "$DATA/handoff-next-$who" "$DATA/handoff-next-long-$who"
-        measure_crashes "$who" &
-        pids+=($!)
-        sleep "$(count 3 0)"
-    done
-    wait_for "${pids[@]}"
     header_of_clients
     row_of_clients 'after a wait of 1 to 3 s: median' handoff-next 2 s 1000
     row_of_clients '… 99th percentile' handoff-next 3 s 1000
