@@ -19,7 +19,7 @@ bool http_curl_sockets_init(struct http_curl_sockets *sockets, size_t capacity)
 
 /* Returns the socket's inode number, or 0 if fd is closed. Unlike the descriptor, which is reused
  * after a close, the inode identifies the socket. */
-static ino_t inode_of(curl_socket_t fd)
+static ino_t socket_inode(curl_socket_t fd)
 {
     struct stat status;
 
@@ -34,7 +34,7 @@ static void remove_closed(struct http_curl_sockets *sockets)
     size_t kept = 0;
 
     for (size_t i = 0; i < sockets->count; i++) {
-        if (inode_of(sockets->open[i].fd) == sockets->open[i].inode) {
+        if (socket_inode(sockets->open[i].fd) == sockets->open[i].inode) {
             sockets->open[kept++] = sockets->open[i];
         }
     }
@@ -186,7 +186,7 @@ curl_socket_t http_curl_sockets_open(void *user, curlsocktype purpose,
         return CURL_SOCKET_BAD;
     }
     sockets->open[sockets->count++] =
-        (struct http_curl_socket){.fd = opened, .inode = inode_of(opened)};
+        (struct http_curl_socket){.fd = opened, .inode = socket_inode(opened)};
     return opened;
 }
 
