@@ -201,7 +201,8 @@ function remedyForSdkValue(value)
     {
         return "It comes from SDK 2, so pass { marshall: AWS.DynamoDB.Converter.marshall }";
     }
-    if (typeof member("toAttributeValue") === "function" && typeof member("toBigInt") === "function")
+    if (typeof member("toAttributeValue") === "function" && typeof member("toBigInt") === "function" &&
+        typeof member("value") === "string")
     {
         return "Pass the marshall of the copy of @aws-sdk/util-dynamodb that made it. If \"npm ls @aws-sdk/util-dynamodb\" " +
             "shows two versions, install the one that lib-dynamodb uses";
@@ -219,7 +220,7 @@ function checkSdkValues(plain, typed, path)
         const remedy = remedyForSdkValue(plain);
         const members = isMap(plain) ? Object.fromEntries(plain) : plain;
 
-        if (remedy !== undefined && Object.keys(typed.M).every(name => name in plain))
+        if (remedy !== undefined && Object.keys(typed.M).every(name => memberOf(plain, name) !== undefined))
         {
             throw errorOf("INVALID", `${path} is an SDK's number or set, which this marshall would store as a map. ${remedy}`);
         }
