@@ -202,7 +202,7 @@ function remedyForSdkValue(value)
         return "It comes from SDK 2, so pass { marshall: AWS.DynamoDB.Converter.marshall }";
     }
     if (typeof member("toAttributeValue") === "function" && typeof member("toBigInt") === "function" &&
-        typeof member("value") === "string")
+        ["string", "number", "bigint"].includes(typeof member("value")))
     {
         return "Pass the marshall of the copy of @aws-sdk/util-dynamodb that made it. If \"npm ls @aws-sdk/util-dynamodb\" " +
             "shows two versions, install the one that lib-dynamodb uses";

@@ -118,6 +118,12 @@ testWithFront("a number or set of another SDK is refused unsent, and the remedy 
     const ofSdk2 = [item => Converter.unmarshall(item, { wrapNumbers: true }), Converter.marshall, "Converter.marshall"];
     const ofCopy = [item => other.unmarshall(item, { wrapNumbers: true }), other.marshall, "copy of @aws-sdk/util-dynamodb"];
 
+    for (const value of [251, 251n])
+    {
+        const changed = Object.assign(other.NumberValueImpl.from("250"), { value });
+
+        await assert.rejects(commit(lock, [put({ id: "a", changed })], { marshall: toMaps }), /copy of @aws-sdk\/util-dynamodb/);
+    }
     for (const [typed, unmarshall, itsMarshall, remedy] of [
         [{ N: "250" }, ...ofSdk2], [{ SS: ["green"] }, ...ofSdk2], [{ NS: ["250"] }, ...ofSdk2],
         [{ N: "250" }, ...ofCopy], [{ NS: ["250"] }, ...ofCopy]
