@@ -47,8 +47,7 @@ def botocore_silenced() -> Iterator[None]:
     Import botocore first. Each of its loggers needs the filter, because they inherit none:
     https://docs.python.org/3/library/logging.html#filter-objects
     """
-    loggers: dict[str, Any] = logging.root.manager.loggerDict
-    for name, logger in loggers.copy().items():
+    for name, logger in logging.root.manager.loggerDict.copy().items():
         if is_of_botocore(name) and hasattr(logger, "addFilter"):
             logger.addFilter(_filter)  # A second call adds nothing.
     warned: set[str] = set()
@@ -58,9 +57,7 @@ def botocore_silenced() -> Iterator[None]:
     finally:
         _warned.reset(before)
     for name in warned.intersection(_RENEWAL_LOGGERS):
-        # getLogger() fails for an existing logger while a test replaces logging's classes.
-        logger = loggers.get(name) or logging.getLogger(name)
-        logger.warning(
+        logging.getLogger(name).warning(
             "A renewal of credentials may have failed. "
             "ddblock hides botocore's warning, since it could show a secret."
         )

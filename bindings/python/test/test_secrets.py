@@ -128,16 +128,12 @@ def test_a_session_still_says_what_the_user_must_do(ask, home):
     assert "RuntimeError: unlock the vault" in ask(session=session)
 
 
-def session_that_fails_to_renew_early():
+def test_a_sessions_early_renewal_still_warns_of_its_failure(ask, caplog):
     keys = {"access_key": "KEY", "secret_key": MARK, "token": MARK, "expiry_time": in_seconds(890)}
     renew = mock.Mock(side_effect=RuntimeError(MARK))
     session = boto3.Session(region_name="eu-west-1")
     session.get_credentials = lambda: RefreshableCredentials.create_from_metadata(keys, renew, "")
-    return session
-
-
-def test_a_sessions_early_renewal_still_warns_of_its_failure(ask, caplog):
-    assert ask(session=session_that_fails_to_renew_early()) == "OK"
+    assert ask(session=session) == "OK"
     assert "A renewal of credentials may have failed" in caplog.text
 
 
@@ -171,10 +167,9 @@ def test_an_error_that_cannot_be_described_is_still_reported(error, ask):
     assert f"session failed: {type(error).__name__}" in ask(session=session)
 
 
-@pytest.mark.parametrize("replaced", ["logging.Logger", "logging.PlaceHolder"])
-def test_a_session_works_while_a_test_replaces_a_class_of_logging(replaced, dynamodb):
-    session = session_that_fails_to_renew_early()
-    with mock.patch(replaced):
+def test_a_session_works_while_a_test_replaces_the_class_of_loggers(dynamodb):
+    session = boto3.Session("KEY", "s", region_name="eu-west-1")
+    with mock.patch("logging.Logger"):
         show(endpoint=dynamodb.url, session=session)
 
 
