@@ -106,7 +106,8 @@ install_for_windows() {
     mkdir ../ddblock
     git -C "$ROOT" ls-files -z | tar -C "$ROOT" --null --files-from - -c | tar -x -C ../ddblock
     echo '{}' >package.json
-    { block $NODE_GUIDE 'npm install @aws-sdk' && block $NODE_GUIDE 'npm pack'; } | sed 's/^\$ //' >shown
+    # ddblock goes first, because Wine's npm would ask the registry about packages that are already installed.
+    { block $NODE_GUIDE 'npm pack' && block $NODE_GUIDE 'npm install @aws-sdk'; } | sed 's/^\$ //' >shown
     while read -r line; do
         if [[ $line == *ddblock* ]]; then types "$line"; else install_for_windows "$line"; fi </dev/null
     done <shown
