@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Iterator
-from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import Any
 from urllib.parse import urlsplit
@@ -27,40 +25,49 @@ _HARMLESS_ERRORS = (
 # A warning of these loggers is the only sign that an early renewal has failed.
 _RENEWAL_LOGGERS = ("botocore.credentials", "botocore.tokens")
 
-# While this thread is silenced, the names of the loggers whose warnings were dropped.
-_warned: ContextVar[set[str] | None] = ContextVar("ddblock_warned", default=None)
+_silence: ContextVar[BotocoreSilence | None] = ContextVar("ddblock_silence", default=None)
 
 
 def _filter(record: logging.LogRecord) -> bool:
-    warned = _warned.get()
-    if warned is not None and record.levelno >= logging.WARNING:
-        warned.add(record.name)
-    return warned is None
+    silence = _silence.get()
+    if silence is None or silence.has_ended:
+        return True
+    if record.levelno >= logging.WARNING:
+        silence.warned.add(record.name)
+    return False
 
 
-@contextmanager
-def botocore_silenced() -> Iterator[None]:
+class BotocoreSilence:
     """Drops what botocore logs on this thread, since even its warnings quote whole replies.
 
     Unless the block raises, one fixed sentence replaces the warnings about credentials.
 
     Import botocore first. Each of its loggers needs the filter, because they inherit none:
     https://docs.python.org/3/library/logging.html#filter-objects
+
+    This is a class because @contextmanager assigns to an exception, which a frozen one refuses.
     """
-    for name, logger in logging.root.manager.loggerDict.copy().items():
-        if is_of_botocore(name) and hasattr(logger, "addFilter"):
-            logger.addFilter(_filter)  # A second call adds nothing.
-    warned: set[str] = set()
-    before = _warned.set(warned)
-    try:
-        yield
-    finally:
-        _warned.reset(before)
-    for name in warned.intersection(_RENEWAL_LOGGERS):
-        logging.getLogger(name).warning(
-            "A renewal of credentials may have failed. "
-            "ddblock hides botocore's warning, since it could show a secret."
-        )
+
+    def __init__(self) -> None:
+        self.warned: set[str] = set()  # the names of the loggers whose warnings were dropped
+        self.has_ended = False  # A task that the block starts keeps its copy of the variable.
+
+    def __enter__(self) -> None:
+        for name, logger in logging.root.manager.loggerDict.copy().items():
+            if is_of_botocore(name) and hasattr(logger, "addFilter"):
+                logger.addFilter(_filter)  # A second call adds nothing.
+        self._before = _silence.set(self)
+
+    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
+        self.has_ended = True
+        _silence.reset(self._before)
+        if kind is not None:
+            return
+        for name in self.warned.intersection(_RENEWAL_LOGGERS):
+            logging.getLogger(name).warning(
+                "A renewal of credentials may have failed. "
+                "ddblock hides botocore's warning, since it could show a secret."
+            )
 
 
 def is_of_botocore(module: str) -> bool:

@@ -1,10 +1,12 @@
 """No source of keys puts a secret into a log or an error. test_routes.py has the proxies."""
 
+import asyncio
 import hashlib
 import json
 import logging
 import os
 import traceback
+from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from unittest import mock
 
@@ -128,6 +130,16 @@ def test_a_session_still_says_what_the_user_must_do(ask, home):
     assert "RuntimeError: unlock the vault" in ask(session=session)
 
 
+def test_a_sessions_error_may_be_frozen(ask):
+    @dataclass(frozen=True)
+    class VaultError(Exception):
+        reason: str
+
+    session = boto3.Session(region_name="eu-west-1")
+    session.get_credentials = mock.Mock(side_effect=VaultError("unlock the vault"))
+    assert "VaultError: unlock the vault" in ask(session=session)
+
+
 def test_a_sessions_early_renewal_still_warns_of_its_failure(ask, caplog):
     keys = {"access_key": "KEY", "secret_key": MARK, "token": MARK, "expiry_time": in_seconds(890)}
     renew = mock.Mock(side_effect=RuntimeError(MARK))
@@ -222,3 +234,25 @@ def test_the_programs_own_client_logs_even_during_a_fetch(ask, use, dynamodb, ca
     sts.before = lambda request: (client.list_tables(), BEHAVIOURS["answers"](request))
     assert ask(session=boto3.Session(region_name="eu-west-1")) == "OK"
     assert {"botocore.parsers", "urllib3.connectionpool"} <= {each.name for each in caplog.records}
+
+
+def test_a_task_that_a_fetch_has_started_logs_afterwards(ask, dynamodb, caplog):
+    session = boto3.Session("OWN", "s", region_name="eu-west-1")
+    client = session.client("dynamodb", endpoint_url=dynamodb.url)
+    credentials = session.get_credentials()
+    loop = asyncio.new_event_loop()
+    tasks = []
+
+    async def list_tables():
+        client.list_tables()
+
+    def get_credentials():
+        tasks.append(loop.create_task(list_tables()))  # It inherits the context's variables.
+        return credentials
+
+    session.get_credentials = get_credentials
+    assert ask(session=session) == "OK"
+    with caplog.at_level(logging.DEBUG):
+        loop.run_until_complete(asyncio.gather(*tasks))
+    loop.close()
+    assert "botocore.parsers" in {each.name for each in caplog.records}
