@@ -164,6 +164,8 @@ describe("Node.js's guide", { ...OPTIONS, concurrency: true }, () =>
             const free = hasAddon ? excerpt(guide, /strict\.breakLock[^`]+/)
                 : 'dynamodb.deleteItem({ TableName: "locks", Key: { id: { S: "migration" } } })';
 
+            /* An exception releases the lock, so the next run gets it. */
+            assert.match(await reader.runs("first.mjs", edit(program, ['console.log("migrating")', "missing()"]), 1), /ReferenceError/);
             await reader.runs("first.mjs", edit(program, ['console.log("migrating")', "process.exit(9)"]), 9);
             assert.match(await reader.runs("first.mjs", program, 1), /FailedToAcquireLock/);
             assert.match(await reader.runs("first.mjs", edit(program, ["await strict", `await ${free}; await strict`])), /^migrating$/m);
