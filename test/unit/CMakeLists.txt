@@ -24,7 +24,7 @@ foreach(test attempts operations readers several_locks waits)
          clock_now clock_wall_ms random_fill http_curl_open malloc calloc realloc strdup)
 endforeach()
 
-foreach(check includes symbols headers)
+foreach(check includes symbols headers addon)
     new_test(layering_${check}
              ${CMAKE_CURRENT_SOURCE_DIR}/layering.sh ${check} ${PROJECT_SOURCE_DIR})
 endforeach()
