@@ -1,6 +1,6 @@
 /* sso_token.h - the access token that "aws sso login" leaves in ~/.aws/sso/cache. */
-#ifndef AWS_SSO_TOKEN_H
-#define AWS_SSO_TOKEN_H
+#ifndef AWS_CREDENTIALS_LINUX_SSO_TOKEN_H
+#define AWS_CREDENTIALS_LINUX_SSO_TOKEN_H
 
 #include "aws/lookup.h"
 #include "base/buffer.h"

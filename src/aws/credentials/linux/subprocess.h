@@ -1,6 +1,6 @@
 /* subprocess.h - runs a command and collects its output. */
-#ifndef AWS_SUBPROCESS_H
-#define AWS_SUBPROCESS_H
+#ifndef AWS_CREDENTIALS_LINUX_SUBPROCESS_H
+#define AWS_CREDENTIALS_LINUX_SUBPROCESS_H
 
 #include <stdatomic.h>
 

@@ -1,6 +1,6 @@
 /* container_endpoint.h - finds the URL of a container's credentials service. */
-#ifndef AWS_CONTAINER_ENDPOINT_H
-#define AWS_CONTAINER_ENDPOINT_H
+#ifndef AWS_CREDENTIALS_LINUX_CONTAINER_ENDPOINT_H
+#define AWS_CREDENTIALS_LINUX_CONTAINER_ENDPOINT_H
 
 #include "wire/url.h"
 
