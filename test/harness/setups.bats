@@ -196,3 +196,21 @@ on_9p() {
         run -1 in_script "stat() { printf '%x\n' $number; }; suits_lock_files ."
     done
 }
+
+@test "a name that matches no test is refused, with a command that lists the names" {
+    local name
+    echo 'install_for_tests() { :; }' >>scripts/dependencies.sh
+    put CMakeLists.txt 'cmake_minimum_required(VERSION 3.22)' 'project(names NONE)' 'enable_testing()' \
+        'add_test(cli_list unbuilt)'
+    put CMakePresets.json '{"version": 3,
+        "configurePresets": [{"name": "dev", "binaryDir": "build/dev", "generator": "Ninja"},
+                             {"name": "release-tests", "binaryDir": "build/release", "generator": "Ninja"}],
+        "testPresets": [{"name": "dev", "configurePreset": "dev"},
+                        {"name": "release-tests", "configurePreset": "release-tests"}]}'
+    for name in last_release_list test/cli/list.bats; do
+        run -1 scripts/test "$name"
+        [[ $output == *"no test matches "*"$name. "* ]]
+        run -0 bash -c "${output##*run: }"
+        [[ $output =~ ^\ *Test\ +#1:\ cli_list$ ]]
+    done
+}
