@@ -262,12 +262,18 @@ static size_t find_credential(struct bytes line)
 }
 
 /* True if the shell would begin a new command on the next line: no quote is open, and there is no
- * final backslash, here-document or command substitution, within which quotes nest. See "Quoting"
- * in POSIX's Shell Command Language. */
+ * final backslash. Counting quotes is not enough after a here-document, or after one of the three
+ * expansions within which they nest. See "Double-Quotes" in POSIX's Shell Command Language. */
 static bool is_complete(const char *command)
 {
+    static const char *const openers[] = {"<<", "$(", "${", "`"};
     char quote = '\0';
 
+    for (size_t i = 0; i < ARRAY_SIZE(openers); i++) {
+        if (strstr(command, openers[i]) != NULL) {
+            return false;
+        }
+    }
     for (const char *at = command; *at != '\0'; at++) {
         if (*at == '\\' && quote != '\'') {
             if (*++at == '\0') {
@@ -279,7 +285,7 @@ static bool is_complete(const char *command)
             quote = '\0';
         }
     }
-    return quote == '\0' && strstr(command, "<<") == NULL && strstr(command, "$(") == NULL;
+    return quote == '\0';
 }
 
 /* Like find_credential, for the next line of a command, which may set such a variable or have such

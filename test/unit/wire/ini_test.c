@@ -120,6 +120,8 @@ TEST(a_command_ends_where_the_shell_would_run_a_credential)
         {"p -c 'a\n  aws_session_token = 1'", "p -c 'a\naws_session_token = 1'"},
         {"p \"it's \\\"\n  aws_session_token:1\"", "p \"it's \\\"\naws_session_token:1\""},
         {"x=\"$(p \"a\n  aws_session_token 1\")\"", "x=\"$(p \"a\naws_session_token 1\")\""},
+        {"x=\"`p \"a\n  aws_session_token 1\"`\"", "x=\"`p \"a\naws_session_token 1\"`\""},
+        {"x=\"${u:-\"a\n  aws_session_token 1\"}\"", "x=\"${u:-\"a\naws_session_token 1\"}\""},
         {"p <<E\n  aws_session_token = 1\n  E", "p <<E\naws_session_token = 1\nE"},
         {"p \"it's\" 'a\\'\n  aws_session_token:x", "p \"it's\" 'a\\'\naws_session_token"},
     };
