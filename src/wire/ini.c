@@ -289,32 +289,30 @@ static bool is_complete(const char *command)
 }
 
 /* Like find_credential, for the next line of a command, which may set such a variable or have such
- * an argument. The name counts only where the shell would take it for a program, and quote it as
- * not found. */
+ * an argument. The name counts only where the shell would take "name:secret" for a program, and
+ * quote it as not found. */
 static size_t find_credential_in_command(const char *command, struct bytes line)
 {
     size_t end = match_credential(line);
 
-    if (end == 0 || end == line.size || !is_complete(command)) {
-        return 0;
-    }
-    return line.data[end] == ':' || is_blank(line.data[end]) ? end : 0;
+    return end > 0 && end < line.size && line.data[end] == ':' && is_complete(command) ? end : 0;
 }
 
 /* Adds a line to the property's value, which is not empty. Messages quote wrong values, so the
- * value ends at the name of a credential that was indented by mistake. */
+ * value ends at the name of a credential that was indented by mistake. A command loses only the
+ * rest of that line, because its later lines decide whether it succeeds. */
 static void continue_value(struct parser *parser, const struct property *property,
                            struct bytes line)
 {
     const char *strings = (const char *)parser->ini->strings.data;
-    size_t end = strcasecmp(strings + property->key, "credential_process") == 0
-                     ? find_credential_in_command(strings + property->value, line)
-                     : find_credential(line);
+    bool is_command = strcasecmp(strings + property->key, "credential_process") == 0;
+    size_t end = is_command ? find_credential_in_command(strings + property->value, line)
+                            : find_credential(line);
 
     if (!parser->has_credential) {
         extend(parser, bytes_from("\n", 1));
         extend(parser, end > 0 ? bytes_from(line.data, end) : line);
-        parser->has_credential = end > 0;
+        parser->has_credential = end > 0 && !is_command;
     }
 }
 

@@ -108,21 +108,23 @@ TEST(a_value_ends_where_an_indented_line_names_a_credential)
     expect("[s]\n  k = a\n  aws_session_token = x\n", "s", "aws_session_token", NULL, "x");
 }
 
-TEST(a_command_ends_where_the_shell_would_run_a_credential)
+TEST(a_command_loses_only_a_secret_that_the_shell_would_quote)
 {
     static const char *const cases[][2] = {
-        {"a\n  aws_secret_access_key:x\n  b", "a\naws_secret_access_key"},
-        {"a\n  AWS_SESSION_TOKEN =\n  x", "a\nAWS_SESSION_TOKEN"},
-        {"a\n  aws_security_token\tx", "a\naws_security_token"},
+        {"a\n  aws_secret_access_key:x\n  b", "a\naws_secret_access_key\nb"},
+        {"a\n  AWS_SESSION_TOKEN:x\n  aws_security_token:y",
+         "a\nAWS_SESSION_TOKEN\naws_security_token"},
+        {"a\n  aws_access_key_id = x\n  region=y", "a\naws_access_key_id = x\nregion=y"},
+        {"case $1 in\n  aws_session_token ) b", "case $1 in\naws_session_token ) b"},
         {"a\n  AWS_SESSION_TOKEN=x b", "a\nAWS_SESSION_TOKEN=x b"},
         {"a\n  get aws_session_token b", "a\nget aws_session_token b"},
-        {"get \\\n  aws_session_token b", "get \\\naws_session_token b"},
-        {"p -c 'a\n  aws_session_token = 1'", "p -c 'a\naws_session_token = 1'"},
+        {"get \\\n  aws_session_token:b", "get \\\naws_session_token:b"},
+        {"p -c 'a\n  aws_session_token:1'", "p -c 'a\naws_session_token:1'"},
         {"p \"it's \\\"\n  aws_session_token:1\"", "p \"it's \\\"\naws_session_token:1\""},
-        {"x=\"$(p \"a\n  aws_session_token 1\")\"", "x=\"$(p \"a\naws_session_token 1\")\""},
-        {"x=\"`p \"a\n  aws_session_token 1\"`\"", "x=\"`p \"a\naws_session_token 1\"`\""},
-        {"x=\"${u:-\"a\n  aws_session_token 1\"}\"", "x=\"${u:-\"a\naws_session_token 1\"}\""},
-        {"p <<E\n  aws_session_token = 1\n  E", "p <<E\naws_session_token = 1\nE"},
+        {"x=\"$(p \"a\n  aws_session_token:1\")\"", "x=\"$(p \"a\naws_session_token:1\")\""},
+        {"x=\"`p \"a\n  aws_session_token:1\"`\"", "x=\"`p \"a\naws_session_token:1\"`\""},
+        {"x=\"${u:-\"a\n  aws_session_token:1\"}\"", "x=\"${u:-\"a\naws_session_token:1\"}\""},
+        {"p <<E\n  aws_session_token:1\n  E", "p <<E\naws_session_token:1\nE"},
         {"p \"it's\" 'a\\'\n  aws_session_token:x", "p \"it's\" 'a\\'\naws_session_token"},
     };
 
