@@ -170,7 +170,7 @@ test("caFile", async () =>
         ...OPEN, dynamodb: { endpoint: "https://127.0.0.1:1", region: "us-east-1", ...support.KEYS, caFile }
     }).acquireLock("a");
 
-    await assert.rejects(client, { message: new RegExp(caFile) });
+    await assert.rejects(client, error => error.message.includes(caFile));
 });
 
 support.together("what takes its time", {
