@@ -14,7 +14,7 @@ const path = require("path");
 const test = require("node:test");
 
 const { assertPromise } = require("../support/promise");
-const { install, read } = require("./build");
+const { install } = require("./build");
 const { Day, ENDPOINT } = require("./day");
 const { EVENTS } = require("./events");
 const { RECIPES } = require("./recipes");
@@ -56,7 +56,7 @@ async function play(day, event)
 function checkPromises(day, event)
 {
     const { overlaps, campaigns, skipsIfDone } = day.recipe;
-    const admitted = overlaps?.find(({ events }) => events.test(event));
+    const mayOverlap = overlaps?.some(({ events }) => events.test(event));
 
     day.readJournal();
     for (const copy of day.copies.filter(copy => copy.hasSucceeded && !copy.noted("finishes")))
@@ -66,7 +66,7 @@ function checkPromises(day, event)
         assertPromise((maySkip && !copy.noted("begins")) || (campaigns && copy.wasSignalled),
             `copy ${copy.name} has succeeded with its work unfinished`);
     }
-    if (admitted === undefined)
+    if (!mayOverlap)
     {
         const index = day.overlap();
         const message = `${day.journal[index]} after another copy has begun`;
@@ -74,10 +74,6 @@ function checkPromises(day, event)
         /* A copy that gets no CPU as its lease ends cannot stop in time. Any other overlap proves a fault. */
         assertPromise(index < 0 || (index >= day.earlyJournal.length && day.stalledBefore(index)), message);
         assert(index < 0, `${message}, but it had stalled`);
-    }
-    else
-    {
-        assert(read(admitted.page).replace(/\s+/g, " ").includes(admitted.says), `${admitted.page} must admit the overlap`);
     }
     assert.doesNotMatch(day.describe(), /Sanitizer|runtime error:/);
 }

@@ -91,7 +91,7 @@ const COMMAND_RECIPES = {
 
 const LAMBDA = {
     env: { AWS_REGION: "us-east-1" }, isStartedAgain: true, diesOfSigterm: true,
-    overlaps: [{ events: /outage/, page: "docs/lambda.md", says: "another invocation may run at the same time" }]
+    overlaps: [{ events: /outage/, page: "docs/lambda.md", says: "may overlap with another invocation" }]
 };
 
 const LEADER = { campaigns: true, leaseMs: 20000 };
