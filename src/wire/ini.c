@@ -288,14 +288,33 @@ static bool is_complete(const char *command)
     return quote == '\0';
 }
 
+/* True if the text has only the characters of a key or token. None of them is syntax to a shell. */
+static bool is_plain_word(struct bytes text)
+{
+    static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+                                "0123456789+/=_-";
+
+    for (size_t i = 0; i < text.size; i++) {
+        if (memchr(plain, text.data[i], sizeof(plain) - 1) == NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Like find_credential, for the next line of a command, which may set such a variable or have such
- * an argument. The name counts only where the shell would take "name:secret" for a program, and
- * quote it as not found. */
+ * an argument. The name counts only if the whole line is "name:secret", which the shell would take
+ * for a program and quote as not found. Without the secret, that line fails in the same way. */
 static size_t find_credential_in_command(const char *command, struct bytes line)
 {
     size_t end = match_credential(line);
+    struct bytes secret;
 
-    return end > 0 && end < line.size && line.data[end] == ':' && is_complete(command) ? end : 0;
+    if (end == 0 || end == line.size || line.data[end] != ':') {
+        return 0;
+    }
+    secret = bytes_from(line.data + end + 1, line.size - end - 1);
+    return is_plain_word(secret) && is_complete(command) ? end + 1 : 0;
 }
 
 /* Adds a line to the property's value, which is not empty. Messages quote wrong values, so the

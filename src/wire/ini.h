@@ -34,8 +34,8 @@ const char *ini_find_alike(const struct ini *ini, const char *section);
 
 /* Returns the value of a property or, with a subkey, of a property nested in it; NULL if there is
  * none. Keys are case-insensitive, and the last duplicate wins. If an indented line of the value
- * names a credential, the value ends with that name. In credential_process, the name must begin
- * a command, and be followed by a colon or a blank. The result is valid as long as ini. */
+ * names a credential, the value ends with that name. In credential_process, only a line that is
+ * just "name:secret" changes: it loses the secret. The result is valid as long as ini. */
 const char *ini_get(const struct ini *ini, const char *section, const char *key,
                     const char *subkey);
 

@@ -111,9 +111,16 @@ TEST(a_value_ends_where_an_indented_line_names_a_credential)
 TEST(a_command_loses_only_a_secret_that_the_shell_would_quote)
 {
     static const char *const cases[][2] = {
-        {"a\n  aws_secret_access_key:x\n  b", "a\naws_secret_access_key\nb"},
+        {"a\n  aws_secret_access_key:x\n  b", "a\naws_secret_access_key:\nb"},
+        {"a\n  aws_session_token:aZ09+/_-== # b", "a\naws_session_token:"},
         {"a\n  AWS_SESSION_TOKEN:x\n  aws_security_token:y",
-         "a\nAWS_SESSION_TOKEN\naws_security_token"},
+         "a\nAWS_SESSION_TOKEN:\naws_security_token:"},
+        {"a\n  aws_session_token: x", "a\naws_session_token: x"},
+        {"a\n  aws_session_token: \\\n  x", "a\naws_session_token: \\\nx"},
+        {"a\n  aws_session_token:x\\\n  y", "a\naws_session_token:x\\\ny"},
+        {"a\n  aws_session_token:\"x\n  y\"", "a\naws_session_token:\"x\ny\""},
+        {"a\n  aws_session_token:x || b", "a\naws_session_token:x || b"},
+        {"case $1 in\n  aws_session_token:*) b", "case $1 in\naws_session_token:*) b"},
         {"a\n  aws_access_key_id = x\n  region=y", "a\naws_access_key_id = x\nregion=y"},
         {"case $1 in\n  aws_session_token ) b", "case $1 in\naws_session_token ) b"},
         {"a\n  AWS_SESSION_TOKEN=x b", "a\nAWS_SESSION_TOKEN=x b"},
@@ -125,7 +132,7 @@ TEST(a_command_loses_only_a_secret_that_the_shell_would_quote)
         {"x=\"`p \"a\n  aws_session_token:1\"`\"", "x=\"`p \"a\naws_session_token:1\"`\""},
         {"x=\"${u:-\"a\n  aws_session_token:1\"}\"", "x=\"${u:-\"a\naws_session_token:1\"}\""},
         {"p <<E\n  aws_session_token:1\n  E", "p <<E\naws_session_token:1\nE"},
-        {"p \"it's\" 'a\\'\n  aws_session_token:x", "p \"it's\" 'a\\'\naws_session_token"},
+        {"p \"it's\" 'a\\'\n  aws_session_token:x", "p \"it's\" 'a\\'\naws_session_token:"},
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
