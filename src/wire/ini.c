@@ -302,9 +302,9 @@ static bool is_plain_word(struct bytes text)
     return true;
 }
 
-/* Like find_credential, for the next line of a command, which may set such a variable or have such
- * an argument. The name counts only if the whole line is "name:secret", which the shell would take
- * for a program and quote as not found. Without the secret, that line fails in the same way. */
+/* Returns where the secret begins if the command's next line is just "name:secret", or else 0. The
+ * shell would take that line for a program and quote it as not found. Without the secret, it fails
+ * in the same way. Other lines may set such a variable, or have such an argument. */
 static size_t find_credential_in_command(const char *command, struct bytes line)
 {
     size_t end = match_credential(line);
@@ -319,7 +319,7 @@ static size_t find_credential_in_command(const char *command, struct bytes line)
 
 /* Adds a line to the property's value, which is not empty. Messages quote wrong values, so the
  * value ends at the name of a credential that was indented by mistake. A command loses only the
- * rest of that line, because its later lines decide whether it succeeds. */
+ * secret, because its later lines decide whether it succeeds. */
 static void continue_value(struct parser *parser, const struct property *property,
                            struct bytes line)
 {
