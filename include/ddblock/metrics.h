@@ -16,7 +16,7 @@ extern "C" {
 #define DDBLOCK_HISTOGRAM_BUCKETS 32
 
 /* The upper bound of the first bucket of a ddblock_histogram, in microseconds. */
-#define DDBLOCK_HISTOGRAM_FIRST_US ((uint64_t)64)
+#define DDBLOCK_HISTOGRAM_FIRST_US UINT64_C(64)
 
 /* How long something took. */
 typedef struct ddblock_histogram {
