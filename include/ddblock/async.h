@@ -13,7 +13,7 @@ extern "C" {
 
 /* Starts acquiring a lock and returns at once. The outcome comes from ddblock_acquire_wait, or as
  * the event DDBLOCK_EVENT_ACQUIRED or NOT_ACQUIRED. Always pass the handle to ddblock_release;
- * this cancels an acquisition that is still waiting.
+ * this cancels an acquisition that is still waiting. See docs/embedding.md for an event loop.
  *
  * Acquisitions of one lock by one client are served in order, and only the first of them talks to
  * the store. If the others have no wait_ms, each waits for as long as the attempts that retry_count
@@ -126,11 +126,13 @@ DDBLOCK_API void ddblock_group_close(ddblock_group *group, ddblock_lock **ret_lo
 /* ------------------------------------------------------------------ events
  *
  * The program fetches events; the library never calls back. A client queues the events for all its
- * locks. The events of one lock come in this order: ACQUIRED; any number of AT_RISK, LAPSED and
- * RENEWED; LOST, if the lock is lost; and RELEASED. A failed acquisition has only NOT_ACQUIRED. Of
- * AT_RISK, LAPSED and RENEWED, only the latest is kept, and LOST replaces LAPSED. No other event is
- * lost, however late it is fetched, but there are none for a handle after ddblock_release. The
- * results of blocking calls (ddblock_acquire, ddblock_lock_adopt, ddblock_release) cause no events.
+ * locks. See docs/embedding.md for an example.
+ *
+ * The events of one lock come in this order: ACQUIRED; any number of AT_RISK, LAPSED and RENEWED;
+ * LOST, if the lock is lost; and RELEASED. A failed acquisition has only NOT_ACQUIRED. Of AT_RISK,
+ * LAPSED and RENEWED, only the latest is kept, and LOST replaces LAPSED. No other event is lost,
+ * however late it is fetched, but there are none for a handle after ddblock_release. The results of
+ * blocking calls (ddblock_acquire, ddblock_lock_adopt, ddblock_release) cause no events.
  *
  * If one thread fetches events and another starts acquisitions, an event may arrive before
  * ddblock_acquire_start has returned: use the handle in the event. Free handles on the thread that

@@ -1,14 +1,5 @@
 /* jobs.h - scheduled work: marking it as done, and reading the outcomes of its runs. See
- * docs/jobs.md. Programs include ddblock.h, which has the general rules.
- *
- * An acquisition with once_per_ms, once_slot, every_ms or `again` is a run of a job. The lock's
- * item records when and where it started and how it ended, without additional requests. A run has
- * succeeded if it ends with ddblock_release_done, and has failed after any other release.
- *
- * Outcomes are purely informational: no lock depends on them. Times come from the wall clocks of
- * the machines that ran the job. If a run's lock was passed on with ddblock_lock_export, its due
- * time is recorded as its start. dynamodb-lock-client removes all outcomes, and the record of what
- * is done, when it acquires the lock. */
+ * docs/jobs.md. Programs include ddblock.h, which has the general rules. */
 #ifndef DDBLOCK_JOBS_H
 #define DDBLOCK_JOBS_H
 
@@ -17,6 +8,13 @@
 #ifdef __cplusplus
 extern "C" {
 #endif
+
+/* ------------------------------------------------------------------ marking a run as done
+ *
+ * An acquisition with once_per_ms, once_slot, every_ms or `again` is a run of a job; see
+ * docs/jobs.md. A run has succeeded if it ends with ddblock_release_done, and has failed after any
+ * other release. dynamodb-lock-client removes the record of what is done when it acquires the
+ * lock. */
 
 /* Does the same as ddblock_release, and marks the work as done for the acquisition's period or run
  * number. From then on, acquisitions for the same run end with DDBLOCK_DONE, including those that
@@ -36,6 +34,8 @@ DDBLOCK_API ddblock_status ddblock_release_done(ddblock_lock *lock, ddblock_erro
  * already begun. */
 DDBLOCK_API void ddblock_release_done_start(ddblock_lock *lock);
 
+/* ------------------------------------------------------------------ results */
+
 /* How a run of a job has ended. */
 typedef enum ddblock_result {
     DDBLOCK_RESULT_RUNNING = 0,
@@ -53,6 +53,17 @@ typedef enum ddblock_result {
 /* Returns the name of a result, as a static string: "running", "succeeded", "failed", "timeout",
  * "stopped", "lost", "died", "skipped" or "unknown". */
 DDBLOCK_API const char *ddblock_result_name(ddblock_result result);
+
+/* ------------------------------------------------------------------ the history of a job
+ *
+ * An acquisition with once_per_ms, once_slot, every_ms or `again` is a run of a job; see
+ * docs/jobs.md. The lock's item records when and where each run started and how it ended, without
+ * additional requests.
+ *
+ * These outcomes are purely informational: no lock depends on them. Times come from the wall clocks
+ * of the machines that ran the job. If a run's lock was passed on with ddblock_lock_export, its due
+ * time is recorded as its start. dynamodb-lock-client removes all outcomes when it acquires the
+ * lock. */
 
 /* One run of a job. */
 typedef struct ddblock_run {
@@ -114,7 +125,8 @@ DDBLOCK_API ddblock_status ddblock_lock_set_result(ddblock_lock *lock, ddblock_r
  * the item, or is not a run of a job. */
 DDBLOCK_API ddblock_status ddblock_lock_job(ddblock_lock *lock, ddblock_job *ret_job);
 
-/* Does the same as ddblock_show, and also reads the lock's job, with the same request.
+/* Does the same as ddblock_show, and also reads the lock's job, with the same request. If you need
+ * ddblock_info.data later, copy its bytes at once, because later calls reuse that buffer.
  *
  * Returns what ddblock_show does. */
 DDBLOCK_API ddblock_status ddblock_show_job(ddblock_store *store, const ddblock_id *id,

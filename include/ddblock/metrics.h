@@ -1,8 +1,4 @@
-/* metrics.h - the metrics of a store. Programs include ddblock.h, which has the general rules.
- *
- * The metrics count what has happened in a store and all its clients since it was opened, and
- * report its current state. Each number is consistent by itself, but two numbers may be read at
- * slightly different times. */
+/* metrics.h - the metrics of a store. Programs include ddblock.h, which has the general rules. */
 #ifndef DDBLOCK_METRICS_H
 #define DDBLOCK_METRICS_H
 
@@ -11,6 +7,8 @@
 #ifdef __cplusplus
 extern "C" {
 #endif
+
+/* ------------------------------------------------------------------ histograms */
 
 /* The number of buckets in a ddblock_histogram. */
 #define DDBLOCK_HISTOGRAM_BUCKETS 32
@@ -26,6 +24,12 @@ typedef struct ddblock_histogram {
     uint64_t buckets[DDBLOCK_HISTOGRAM_BUCKETS];
     uint64_t sum_us; /* the sum of all durations */
 } ddblock_histogram;
+
+/* ------------------------------------------------------------------ the metrics of a store
+ *
+ * The metrics count what has happened in a store and all its clients since it was opened, and
+ * report its current state. Each number is consistent by itself, but two numbers may be read at
+ * slightly different times. */
 
 /* The counters and histograms of a store. They only grow, except locks_held, locks_waiting,
  * locks_sweeping and the margins of heartbeats. The fields whose names begin with

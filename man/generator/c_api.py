@@ -116,19 +116,24 @@ class Api:
         lines = (f"{self.since[name]} {name}\n" for name in sorted(self.since, key=release_order))
         return VERSIONS_NOTICE + "".join(lines)
 
-    def find(self, word: str, context: Entry | None) -> Entry | None:
-        """Returns what a word in a comment means: a name, a field nearby, or an option."""
+    def find(self, word: str, header: Header, context: Entry | None) -> Entry | None:
+        """Returns what a word in a comment of a header means: a name, a field nearby, or an option.
+
+        The name of a parameter in that header never means an option of another header.
+        """
         word = word.strip("`")
         if word in self.named:
             return self.named[word]
         if context and re.search(rf"\b{re.escape(word)}\b", self.parent[context].declaration):
             return self.named.get(f"{self.parent[context].name}.{word}")  # None for a parameter
         options = [each for name, each in self.named.items() if name.endswith(f"_options.{word}")]
+        if word in header.parameters:
+            options = [each for each in options if self.header_of[self.parent[each]] is header]
         return options[0] if len(options) == 1 else None
 
     def mentioned_by(self, entry: Entry) -> set[Entry]:
         text = " ".join(each.comment for each in [entry, *entry.members])
-        found = (self.find(word, entry) for word in REFERENCE.findall(text))
+        found = (self.find(word, self.header_of[entry], entry) for word in REFERENCE.findall(text))
         return {self.parent[each] for each in found if each}
 
     def related(self, entry: Entry) -> list[Entry]:

@@ -48,7 +48,9 @@ class Page:
         if any(word == header.name for header in self.api.headers):
             return f"[{word}]({file_of(word)})"
         word = word.strip("`")
-        target = self.api.find(word, context)
+        # The index shows the summaries of other headers.
+        header = self.api.header_of[self.api.parent[context]] if context else self.header
+        target = self.api.find(word, header, context)
         return self.link(word, target) if target and target is not context else f"`{word}`"
 
     def line(self, text: str, context: Entry | None) -> str:

@@ -1,6 +1,7 @@
 """Writes the C reference as manual pages, in the language of https://man.openbsd.org/mdoc.7.
 
-Each function and type gets a page. ddblock(3) has the general rules, an index and the macros.
+Each function and type gets a page, whose notes are the comment of its section in the header.
+ddblock(3) has the general rules, the macros, and an index with each header's introduction.
 """
 
 from __future__ import annotations
@@ -92,6 +93,8 @@ def main_page(api: Api) -> Iterator[str]:
     for header in api.headers:
         for section in header.sections:
             yield f".Ss {capital(section.title or header.summary)} ({header.name})"
+            if header is not main and section is header.sections[0]:
+                yield from comment(header.comment)
             yield from terms(
                 (f"Xr {entry.name} 3", f"{summary(entry)}.")
                 for entry in section.entries
@@ -109,11 +112,9 @@ def convert(api: Api, date_line: str) -> Iterator[tuple[str, str]]:
     """Yields the name and the text of each file."""
     pages = {"ddblock": main_page(api)}
     for header in api.headers:
-        general = "" if header is api.headers[0] else header.comment
         for section in header.sections:
-            notes = f"{section.comment}\n\n{general}".strip()
             for entry in section.entries:
                 if entry.kind != "define":
-                    pages[entry.name] = entry_page(api, entry, notes)
+                    pages[entry.name] = entry_page(api, entry, section.comment)
     for name, lines in pages.items():
         yield f"{name}.3", "\n".join([date_line, *lines]) + "\n"

@@ -130,11 +130,33 @@ pages_agree() {
         "$(sed -n 's/^\.It Dv //p' "$MAN/ddblock_status.3" | sort)"
 }
 
-@test "the reference notices a new function, asks for its comment, and gives it the current version" {
-    command -v mandoc >/dev/null && command -v doxygen >/dev/null || skip "it needs mandoc and Doxygen"
-    cd "$ROOT"
+@test "only the pages of the functions that send a request have the notes about sending" {
+    same "$(printf 'ddblock_%s.3\n' client_request commit_all lock_commit)" \
+        "$(cd "$MAN" && grep -l '^A write was applied' ./*.3 | cut -c 3-)"
+}
+
+# Moves into a directory with a copy of the files that scripts/reference reads and writes.
+use_copy_of_reference() {
+    type mandoc doxygen >/dev/null || skip "it needs mandoc and Doxygen"
+    cd "$ROOT" || return
     cp -r --parents scripts/reference man cli include examples docs/reference bindings/python/ddblock "$BATS_TEST_TMPDIR"
-    cd "$BATS_TEST_TMPDIR"
+    cd "$BATS_TEST_TMPDIR" || return
+}
+
+@test "the reference keeps a header's introduction off its functions' pages, and links no parameter to an option" {
+    use_copy_of_reference
+    # timeout_ms is a parameter in async.h and an option in admin.h. page_size is only an option.
+    sed -i '2s|\*/|\n *\n * Introduces timeout_ms and page_size. */|
+            s|^/\* Makes the descriptor.*change\.|&\n *\n * Mentions timeout_ms and page_size.|' include/ddblock/async.h
+    scripts/reference
+    same man/c/ddblock.3 "$(grep -l Introduces man/c/*)"
+    # shellcheck disable=SC2016 # The backticks are Markdown.
+    [ "$(grep -cE '^(Introduces|Mentions) `timeout_ms` and \[`page_size`\]\(c-inspect' docs/reference/c-async.md)" = 2 ]
+    [ "$(grep -c '^\.Xr ddblock_.*_options' man/c/ddblock_lock_fd_clear.3)" = 1 ]
+}
+
+@test "the reference notices a new function, asks for its comment, and gives it the current version" {
+    use_copy_of_reference
     echo 'DDBLOCK_API ddblock_status ddblock_new(void);' >>include/ddblock/lock.h
     run -1 scripts/reference
     [[ $output == *'ddblock_new needs a comment'*'ddblock_new needs a paragraph'* ]]
