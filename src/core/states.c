@@ -8,7 +8,7 @@ static const struct transition transitions[] = {
     {STATE_IDLE, STATE_ACQUIRING, "the acquisition starts"},
     {STATE_IDLE, STATE_WAIT_LISTED, "another acquisition of this client comes first"},
     {STATE_IDLE, STATE_HELD, "adopted from another process"},
-    {STATE_IDLE, STATE_ENDED, "released before it started, or adopted too late"},
+    {STATE_IDLE, STATE_ENDED, "released before it started, or started or adopted too late"},
     {STATE_IDLE, STATE_DELAYED, "others may go first"},
     {STATE_WAIT_LISTED, STATE_ACQUIRING, "it is its turn"},
     {STATE_WAIT_LISTED, STATE_DELAYED, "it is its turn, and others may go first"},

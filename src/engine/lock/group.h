@@ -20,6 +20,11 @@ int group_fd(struct ddblock_group *group);
 struct ddblock_lock *group_current(const struct ddblock_group *group, size_t *ret_index);
 void group_close(struct ddblock_group *group, struct ddblock_lock *ret_locks[]);
 
+/* Closes a group whose acquisition has failed at the lock `id`, and completes the error's message.
+ * Returns status. */
+ddblock_status group_fail(struct ddblock_group *group, const ddblock_id *id, ddblock_status status,
+                          ddblock_error *error);
+
 /* Call this when a lock of the group has changed. It wakes the program, and starts the next lock if
  * it can. With the mutex held. */
 void group_follow(struct ddblock_group *group);
@@ -27,8 +32,5 @@ void group_follow(struct ddblock_group *group);
 /* True while the group waits for one of its locks. Returns false if group is NULL. With the mutex
  * held. */
 bool group_is_acquiring(const struct ddblock_group *group);
-
-/* Puts the name of a lock in front of the message in error, which may be NULL. Returns status. */
-ddblock_status group_name_lock(const ddblock_id *id, ddblock_status status, ddblock_error *error);
 
 #endif

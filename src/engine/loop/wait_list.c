@@ -12,6 +12,7 @@ struct wait_list {
     uint64_t hash;
     struct task *first;
     struct task *last;
+    struct instant held_until;
     struct wait_list *next; /* in its bucket */
 };
 
@@ -105,6 +106,7 @@ static struct wait_list *create(struct wait_lists *lists, uint64_t hash)
 
     if (list != NULL) {
         list->hash = hash;
+        list->held_until = (struct instant){INT64_MIN};
         list->next = *bucket;
         *bucket = list;
         lists->count++;
@@ -145,6 +147,32 @@ struct task *wait_lists_first(struct wait_lists *lists, const struct task *task)
         lists->bucket_count > 0 ? find(lists, hash_task(lists, task), task) : NULL;
 
     return list != NULL ? list->first : NULL;
+}
+
+void wait_list_advance_last(struct task *task)
+{
+    struct wait_list *list = task->wait_list;
+    struct task *last = list->last;
+
+    if (list->first != task || last == task || last == task->after) {
+        return;
+    }
+    list->last = last->before;
+    list->last->after = NULL;
+    last->before = task;
+    last->after = task->after;
+    task->after->before = last;
+    task->after = last;
+}
+
+void wait_list_note_held(struct wait_list *list, struct instant now)
+{
+    list->held_until = now;
+}
+
+struct instant wait_list_held_until(const struct wait_list *list)
+{
+    return list->held_until;
 }
 
 static void destroy(struct wait_lists *lists, struct wait_list *list)

@@ -32,6 +32,13 @@ struct task *wait_lists_join(struct wait_lists *lists, struct task *task);
  * empty. */
 struct task *wait_lists_first(struct wait_lists *lists, const struct task *task);
 
+/* If the task is first in its list, moves the last task of that list to the second place. */
+void wait_list_advance_last(struct task *task);
+
+/* A list remembers when one of its tasks last held the lock. Before any has, that is long ago. */
+void wait_list_note_held(struct wait_list *list, struct instant now);
+struct instant wait_list_held_until(const struct wait_list *list);
+
 /* Removes the task from its wait list, if it is in one. If the task was first, returns the new
  * first task; otherwise returns NULL. */
 struct task *wait_lists_leave(struct wait_lists *lists, struct task *task);

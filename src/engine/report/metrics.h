@@ -23,6 +23,7 @@ struct metrics_before {
     uint64_t withheld_count;
     bool held;
     bool waiting;
+    bool cleaning_up;
 };
 
 struct metrics_before metrics_before(const struct machine *machine);

@@ -35,7 +35,7 @@ static int on_ready(void *user, char *remote, char *local, int remote_port, int 
         transfer->resent = true;
         return CURL_PREREQFUNC_ABORT;
     }
-    if (!instant_before(now, transfer->route.give_up_at)) {
+    if (!instant_before(now, instant_min(transfer->route.give_up_at, transfer->send_by))) {
         transfer->late = true;
         return CURL_PREREQFUNC_ABORT;
     }
@@ -245,6 +245,7 @@ bool transfer_start(struct transfer *transfer, const struct http_request *reques
         .retry_after_ms = -1,
         .crc32 = -1,
     };
+    transfer->send_by = request->send_by.ns != 0 ? request->send_by : INSTANT_NEVER;
     transfer->route = route_plan(&transfer->origin->router, request, now);
     if (transfer->route.probe && http_curl_sockets_has_usable(&transfer->origin->sockets)) {
         route_leave_way_back(&transfer->route, now);

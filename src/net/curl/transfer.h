@@ -22,11 +22,12 @@ struct transfer {
     struct buffer received;
     struct route route;
     struct http_curl_reply header;
-    size_t read;  /* how many bytes of the body on_read() has passed on */
-    int port;     /* the local port that the request was sent from, or 0 */
-    bool may_lag; /* the reply is not urgent; see http_request */
-    bool late;    /* libcurl was about to send the request after its deadline */
-    bool resent;  /* libcurl was about to send the request a second time */
+    size_t read;            /* how many bytes of the body on_read() has passed on */
+    int port;               /* the local port that the request was sent from, or 0 */
+    bool may_lag;           /* the reply is not urgent; see http_request */
+    struct instant send_by; /* as in http_request, but INSTANT_NEVER for no limit */
+    bool late;              /* libcurl was about to send the request after its deadline */
+    bool resent;            /* libcurl was about to send the request a second time */
     bool too_large;
     bool reconnect;  /* libcurl has offered no connection that works, so the next try opens one */
     bool must_ask;   /* this try was stopped so that the route can ask for addresses */

@@ -27,6 +27,7 @@ static struct delivery prepare(struct client *client, const struct http_request 
     struct delivery delivery = {
         .waker = &client->waker,
         .give_up_at = request->give_up_at,
+        .send_by = request->send_by.ns != 0 ? request->send_by : INSTANT_NEVER,
         .reply.tag = request->tag,
     };
     ddblock_errand *errand = &delivery.errand;

@@ -59,7 +59,7 @@ static size_t file_sort(struct file_backend *file)
     for (size_t i = 0; i < file->pending_count; i++) {
         struct submission pending = file->pending[i];
 
-        if (!instant_before(now, pending.request->give_up_at)) {
+        if (!instant_before(now, request_parked_until(pending.request))) {
             file_reply_error(file, &pending, OUTCOME_FAILED, SQLITE_BUSY);
             continue;
         }
@@ -87,7 +87,7 @@ static struct instant retry_instant(const struct file_backend *file)
     struct duration pause;
 
     for (size_t i = 0; i < file->pending_count; i++) {
-        latest = instant_min(latest, file->pending[i].request->give_up_at);
+        latest = instant_min(latest, request_parked_until(file->pending[i].request));
         if (file->pending[i].request->urgent) {
             doublings = 0;
         }

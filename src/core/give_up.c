@@ -1,0 +1,103 @@
+/* give_up.c - ends an acquisition that has failed: decides its result, and starts to undo it. */
+#include "core/machine_internal.h"
+
+/* When an acquisition gives up, a write of its own that got no reply may have acquired the lock.
+ * The machine tries to release the lock for this long before it reports its result. That is long
+ * enough to survive one lost request, and short enough for a program that wants to exit. */
+enum { GIVE_BACK_MS_MAX = 10000 };
+
+/* One of our writes may have replaced a dead holder. Once we release the lock, the next holder
+ * finds no sign of that death, so we have to report it. */
+static void note_take_over_in_doubt(struct machine *machine)
+{
+    if (guid_set_has_take_over(&machine->mine)) {
+        machine->hold.origin = DDBLOCK_ORIGIN_TAKEN_OVER;
+        machine->release.origin_in_doubt = true;
+    }
+}
+
+/* A pause holds a job's lock only to keep the job from running. A new pause replaces an earlier one
+ * at once. */
+static bool is_replacing_pause(const struct machine *machine)
+{
+    return machine->config.is_pause && machine->seen_is_pause;
+}
+
+/* A write in doubt may have replaced the earlier pause, and a release would then end both. So
+ * forget our guids, which keeps acquire_give_up from sending that release. */
+static void keep_earlier_pause(struct machine *machine)
+{
+    if (is_replacing_pause(machine)) {
+        machine->mine.count = 0;
+    }
+}
+
+/* True if the last failure must be reported even if the lock was busy. That holds for refused
+ * credentials, and for a pause that found another, since one pause never blocks another. */
+static bool failure_outweighs_holder(const struct machine *machine)
+{
+    return machine->awaits_credentials || (is_replacing_pause(machine) && machine->failures > 0);
+}
+
+/* Returns the result of a wait whose time is over. If its last request failed, that failure is the
+ * result, unless the lock was busy when last seen: a standby that repeats a timed wait relies on
+ * that to survive an outage. */
+static ddblock_status timeout_result(const struct machine *machine)
+{
+    if (machine_last_saw_busy(machine)) {
+        return DDBLOCK_NOT_ACQUIRED;
+    }
+    if (machine->acquire.miss == MISS_NO_REPLY) {
+        return DDBLOCK_UNAVAILABLE;
+    }
+    return machine->failures == 0 ? DDBLOCK_NOT_ACQUIRED : machine->last_failure;
+}
+
+/* Sets release.result. The status DDBLOCK_NOT_ACQUIRED says that the wait is over; the result may
+ * then still be a failure of the store. */
+void acquire_decide_result(struct machine *machine, ddblock_status status)
+{
+    if (status == DDBLOCK_NOT_ACQUIRED && failure_outweighs_holder(machine)) {
+        status = machine->last_failure;
+    }
+    if (status == DDBLOCK_NOT_ACQUIRED && machine->slots.leftover != 0) {
+        machine->acquire.miss = MISS_LEFTOVER;
+        status = DDBLOCK_UNAVAILABLE;
+    }
+    machine->release.result = status == DDBLOCK_NOT_ACQUIRED ? timeout_result(machine) : status;
+}
+
+/* True if the machine should remove its number from the queue as it gives up. It does not try after
+ * a fault of the store or of the item, because that write would fail too. */
+static bool may_leave_queue(const struct machine *machine, ddblock_status status)
+{
+    bool timed_out = status == DDBLOCK_NOT_ACQUIRED && !failure_outweighs_holder(machine);
+
+    return machine->queue.joined && (timed_out || status == DDBLOCK_CANCELLED ||
+                                     status == DDBLOCK_DONE || status == DDBLOCK_CROWDED);
+}
+
+/* Ends the acquisition without the lock. If the item may have a trace of us, a last request removes
+ * it, and release.c reports the result afterwards. */
+void acquire_give_up(const struct step *step, ddblock_status status)
+{
+    struct machine *machine = step->machine;
+
+    note_take_over_in_doubt(machine);
+    keep_earlier_pause(machine);
+    acquire_decide_result(machine, status);
+
+    if (machine->mine.count > 0) { /* one of our writes may have acquired the lock */
+        machine->release.giving_back = true;
+        machine->failures = 0;
+        machine->release.until = instant_add(step->event->now, duration_from_ms(GIVE_BACK_MS_MAX));
+        send_release(step, STATE_RELEASING);
+    } else if (may_leave_queue(machine, status)) {
+        machine->release.giving_back = true;
+        send_leave(step);
+    } else {
+        step->effects->notice = NOTICE_NOT_ACQUIRED;
+        step->effects->status = machine->release.result;
+        machine_move(machine, STATE_ENDED);
+    }
+}

@@ -1,0 +1,206 @@
+/* hard_timeout.c - gives an acquisition its result on time. */
+#include "core/hard_timeout.h"
+
+#include "core/machine_internal.h"
+
+/* A tenth of the hard timeout is reserved for the last reply, but no more than this. */
+enum { LAST_REPLY_MS_MAX = 250 };
+
+/* The pause for other processes ends this long before the hard timeout, since even a healthy store
+ * may need that long for a request. */
+enum { AFTER_PAUSE_MS = 500 };
+
+/* The least time between two looks at the acquisition that is first in the wait list. */
+enum { LOOK_AHEAD_MS_MIN = 2 };
+
+static struct instant before(struct instant instant, struct duration duration)
+{
+    return instant_is_never(instant) ? instant : (struct instant){instant.ns - duration.ns};
+}
+
+static struct instant halfway(struct instant from, struct instant to)
+{
+    return instant_add(from, duration_scale(instant_until(from, to), 1, 2));
+}
+
+struct hard_timeout hard_timeout_from(struct instant now, struct duration duration)
+{
+    struct instant end = instant_add(now, duration);
+    struct duration last_reply =
+        duration_min(duration_scale(duration, 1, 10), duration_from_ms(LAST_REPLY_MS_MAX));
+
+    return (struct hard_timeout){.end = end, .waits_end = before(end, last_reply)};
+}
+
+/* ------------------------------------------------------------------ limits for the waits */
+
+bool hard_timeout_has_passed(const struct step *step)
+{
+    return !instant_before(step->event->now, step->machine->params.hard_timeout.end);
+}
+
+struct instant hard_timeout_pause_end(const struct machine *machine)
+{
+    return before(machine->params.hard_timeout.end, duration_from_ms(AFTER_PAUSE_MS));
+}
+
+struct instant hard_timeout_take_overs_end(const struct machine *machine)
+{
+    struct instant end = machine->params.hard_timeout.waits_end;
+
+    return machine->seen_is_pause ? end : before(end, machine->config.settle);
+}
+
+/* A request fails early if it cannot be sent, so that the result can say why. Once it is sent, it
+ * keeps the usual time for its reply: if we released the lock sooner, a slow write could be applied
+ * after its release, and leave the lock held. */
+void hard_timeout_limit_request(const struct step *step, struct request *request)
+{
+    const struct hard_timeout *hard = &step->machine->params.hard_timeout;
+    struct instant soonest;
+
+    if (!hard_timeout_is_set(hard) || !state_is_before_holding(step->machine->state)) {
+        return;
+    }
+    soonest = halfway(step->event->now, hard->end);
+    request->park_until = instant_before(soonest, hard->waits_end) ? hard->waits_end : soonest;
+    request->hard_timeout_at = hard->end;
+}
+
+/* ------------------------------------------------------------------ in a wait list */
+
+bool machine_is_failing(const struct machine *machine)
+{
+    return machine->last_failure != DDBLOCK_OK &&
+           (machine->failures > 0 || (machine->release.giving_back && machine->mine.count > 0));
+}
+
+/* True if the machine keeps others waiting only because it waits for the store. */
+static bool awaits_store(const struct machine *machine)
+{
+    if (state_is_holding(machine->state)) {
+        return machine->release.giving_back;
+    }
+    if (machine_last_saw_busy(machine)) {
+        return machine->slots.leftover != 0;
+    }
+    return machine->under_way != REQUEST_NONE || machine->failures > 0;
+}
+
+ddblock_status hard_timeout_outage(const struct machine *machine, const struct machine *first,
+                                   struct instant held_until, struct instant now)
+{
+    ddblock_status outage = machine_outage(first);
+
+    if (outage != DDBLOCK_OK || !awaits_store(first)) {
+        return outage;
+    }
+    /* While the client's calls pass the lock on, there is often a request under way. */
+    if (!instant_before(held_until, halfway(machine->acquire.began, now))) {
+        return DDBLOCK_OK;
+    }
+    if (instant_before(now, machine->params.hard_timeout.waits_end)) {
+        return DDBLOCK_PENDING;
+    }
+    return machine_is_failing(first) ? first->last_failure : DDBLOCK_UNAVAILABLE;
+}
+
+struct instant hard_timeout_look_again_at(const struct step *step)
+{
+    const struct machine *machine = step->machine;
+    struct duration waited = instant_until(machine->acquire.timeout_at, step->event->now);
+    struct duration delay =
+        duration_max(duration_scale(waited, 1, 4), duration_from_ms(LOOK_AHEAD_MS_MIN));
+
+    return instant_min(instant_add(step->event->now, delay),
+                       machine->params.hard_timeout.waits_end);
+}
+
+/* ------------------------------------------------------------------ the result */
+
+static bool has_finished(const struct machine *machine)
+{
+    return state_is_sweeping(machine->state) || machine->state == STATE_ENDED;
+}
+
+bool machine_is_cleaning_up(const struct machine *machine)
+{
+    return state_is_sweeping(machine->state) ||
+           (machine->acquire.reported_early && machine->state != STATE_ENDED);
+}
+
+bool machine_may_stay_held(const struct machine *machine)
+{
+    bool is_undoing = machine->acquire.reported_early && !has_finished(machine);
+
+    return machine->release.may_stay_held ||
+           (machine->config.kind == DDBLOCK_FAIL_CLOSED && is_undoing && machine->mine.count > 0);
+}
+
+/* Decides the result of an acquisition that has none at its hard timeout, and starts to undo it. */
+static void give_up(const struct step *step)
+{
+    struct machine *machine = step->machine;
+
+    if (state_is_holding(machine->state)) {
+        machine->acquire.miss = MISS_SETTLING;
+        hold_give_back(step, DDBLOCK_UNAVAILABLE);
+    } else if (machine->under_way == REQUEST_NONE) {
+        acquire_give_up(step, DDBLOCK_NOT_ACQUIRED);
+    } else if (machine->acquire.cancelled) {
+        machine->release.result = DDBLOCK_CANCELLED;
+    } else {
+        if (machine->failures == 0) {
+            machine->acquire.miss = MISS_NO_REPLY;
+        }
+        acquire_decide_result(machine, DDBLOCK_NOT_ACQUIRED);
+        machine->acquire.cancelled = true; /* its reply starts the clean-up */
+    }
+}
+
+/* True if the program still waits for the machine's result. A machine in a wait list does not
+ * count, since its own timer is due by now. */
+static bool owes_result(const struct machine *machine)
+{
+    return !machine->hold.announced && !machine->acquire.reported_early && !has_finished(machine) &&
+           machine->state != STATE_WAIT_LISTED;
+}
+
+/* True if the machine releases a slot that it had acquired for a writer that has failed. */
+static bool releases_for_failed_writer(const struct step *step)
+{
+    const struct writer_terms *writer = step->event->writer;
+
+    return writer != NULL && !writer->acquired && step->machine->release.wanted;
+}
+
+void hard_timeout_finish_step(const struct step *step)
+{
+    struct machine *machine = step->machine;
+    struct effects *effects = step->effects;
+    bool was_reported = machine->acquire.reported_early;
+
+    if (hard_timeout_has_passed(step) && owes_result(machine) && !machine->release.giving_back) {
+        give_up(step);
+    }
+    effects->given_up = effects->notice == NOTICE_NOT_ACQUIRED;
+    if (was_reported && effects->given_up) {
+        effects->notice = NOTICE_NONE; /* the program has had its result */
+    } else if (hard_timeout_has_passed(step) && owes_result(machine)) {
+        machine->acquire.reported_early = true;
+        effects->notice = NOTICE_NOT_ACQUIRED;
+        effects->status = machine->release.result;
+    } else if (hard_timeout_has_passed(step) && releases_for_failed_writer(step)) {
+        machine->acquire.reported_early = true;
+    }
+}
+
+/* A writer has no timer of its own, so even the slots that it has acquired wake up for it. */
+struct instant hard_timeout_wake_at(const struct step *step)
+{
+    const struct writer_terms *writer = step->event->writer;
+    bool is_needed = writer != NULL ? !writer->acquired : !step->machine->hold.announced;
+
+    return is_needed && !hard_timeout_has_passed(step) ? step->machine->params.hard_timeout.end
+                                                       : INSTANT_NEVER;
+}

@@ -1,0 +1,55 @@
+/* hard_timeout.h - the time by which an acquisition must have its result.
+ *
+ * Every wait of such an acquisition ends a little early, so that it usually has its result from the
+ * store. If it has none when the hard timeout ends, it reports one anyway, and then ends in the
+ * background as a cancelled acquisition does. docs/protocol.md, "Hard timeouts". */
+#ifndef CORE_HARD_TIMEOUT_H
+#define CORE_HARD_TIMEOUT_H
+
+#include "base/time.h"
+#include "ddblock/ddblock.h"
+
+struct machine;
+
+/* These are instants, because all locks of a group and all slots of a writer share them. */
+struct hard_timeout {
+    struct instant end;
+    struct instant waits_end; /* the time after this is reserved for the last reply */
+};
+
+#define HARD_TIMEOUT_NONE ((struct hard_timeout){INSTANT_NEVER, INSTANT_NEVER})
+
+/* Why an acquisition with a hard timeout has failed, if no failed request or holder explains it. */
+enum miss {
+    MISS_NONE,
+    MISS_UNSENT,   /* the time was over before its first request */
+    MISS_NO_REPLY, /* a request was still under way */
+    MISS_SETTLING, /* a take-over was so slow that config.settle no longer fitted */
+    MISS_LEFTOVER, /* the lock is held only by an earlier acquisition that is cleaning up */
+};
+
+struct hard_timeout hard_timeout_from(struct instant now, struct duration duration);
+
+static inline bool hard_timeout_is_set(const struct hard_timeout *hard_timeout)
+{
+    return !instant_is_never(hard_timeout->end);
+}
+
+/* True if the program has its result, and the machine is still undoing the acquisition or sweeping
+ * for a write that got no reply. */
+bool machine_is_cleaning_up(const struct machine *machine);
+
+/* True if the machine may leave a fail-closed lock held that the program does not hold. */
+bool machine_may_stay_held(const struct machine *machine);
+
+/* True if the machine's last request has failed, or if it is undoing a write that has. */
+bool machine_is_failing(const struct machine *machine);
+
+/* Replaces machine_outage for an acquisition with a hard timeout, whose wait is over while it is in
+ * a wait list behind `first`. A call of that list last held the lock at `held_until`. Returns
+ * DDBLOCK_OK if the lock is busy, a failure if the store holds up `first`, or DDBLOCK_PENDING if
+ * there is still time to find out. */
+ddblock_status hard_timeout_outage(const struct machine *machine, const struct machine *first,
+                                   struct instant held_until, struct instant now);
+
+#endif
