@@ -32,7 +32,7 @@ struct found lookup_find(const struct lookup *lookup, const char *variable, cons
 
     (void)snprintf(found.from, sizeof(found.from), "%s", variable);
     if (found.value == NULL && key != NULL && lookup->config != NULL) {
-        found.value = aws_config_profile(lookup->config, lookup->profile, key);
+        found.value = aws_config_setting(lookup->config, lookup->profile, key);
         (void)snprintf(found.from, sizeof(found.from), "%s of the profile", key);
     }
     return found;

@@ -66,7 +66,7 @@ __attribute__((format(printf, 2, 3))) static void warn(const struct lookup *look
 /* Returns the first of the keys that the profile has, or NULL. keys ends with NULL. */
 static const char *find_key(const struct lookup *lookup, const char *const *keys)
 {
-    while (*keys != NULL && aws_config_profile(lookup->config, lookup->profile, *keys) == NULL) {
+    while (*keys != NULL && aws_config_setting(lookup->config, lookup->profile, *keys) == NULL) {
         keys++;
     }
     return *keys;
@@ -115,7 +115,7 @@ static void check_sso(const struct lookup *lookup)
 /* The AWS CLI raises InvalidConfigError (_get_services_config in botocore/configprovider.py). */
 static void check_services(const struct lookup *lookup)
 {
-    const char *services = aws_config_profile(lookup->config, lookup->profile, "services");
+    const char *services = aws_config_setting(lookup->config, lookup->profile, "services");
     char name[NAME_SIZE_MAX];
     char near_miss[AWS_NEAR_MISS_SIZE];
 

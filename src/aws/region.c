@@ -88,14 +88,14 @@ ddblock_status region_find_sts(const struct lookup *lookup, struct region *ret_r
                                ddblock_error *error)
 {
     const char *chosen = aws_settings_profile(lookup->settings);
-    const char *region = aws_config_profile(lookup->config, chosen, "region");
+    const char *region = aws_config_setting(lookup->config, chosen, "region");
     struct lookup regional = *lookup;
     ddblock_status status;
 
     /* The AWS CLI asks for every role of a chain in the chosen profile's region
      * (create_credential_resolver in botocore/credentials.py). We do so only where us-east-1 cannot
      * work, since a network or a policy may depend on the requests that go there. */
-    if (aws_config_profile(lookup->config, lookup->profile, "region") == NULL && region != NULL &&
+    if (aws_config_setting(lookup->config, lookup->profile, "region") == NULL && region != NULL &&
         strcmp(partition_of(region)->name, "aws") != 0) {
         regional.profile = chosen;
     }

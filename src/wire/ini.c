@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "base/array.h"
 #include "base/buffer.h"
 #include "base/status.h"
 #include "base/text.h"
@@ -16,6 +15,7 @@ struct property {
     size_t key;
     size_t subkey; /* 0, the offset of the empty string, if there is no subkey */
     size_t value;
+    size_t abridged; /* the same as value, unless the value has several lines */
 };
 
 struct ini {
@@ -31,8 +31,8 @@ struct parser {
     size_t line;
     size_t section;      /* 0 before the first section */
     size_t indent;       /* of the last property */
+    struct bytes value;  /* the first line of the last property's value */
     bool continues;      /* a line that is indented further belongs to the last property */
-    bool has_credential; /* such a line has named a credential, so the value ends there */
     const char *mistake; /* what is wrong with the line, or NULL */
     bool no_memory;
 };
@@ -222,117 +222,23 @@ static void read_property(struct parser *parser, struct bytes line)
     }
     property.key = keep(parser, key);
     property.value = keep(parser, value); /* stored last, so that extend() can add lines */
+    property.abridged = property.value;
     add(parser, property);
+    parser->value = value;
     parser->continues = true;
-    parser->has_credential = false;
 }
 
-static bool starts_with(struct bytes text, const char *word)
+/* Adds a line to the value of the last property. */
+static void continue_value(struct parser *parser, struct bytes line)
 {
-    size_t size = strlen(word);
+    struct property *property = &parser->ini->properties[parser->ini->count - 1];
 
-    return text.size >= size && strncasecmp((const char *)text.data, word, size) == 0;
-}
-
-/* Returns the size of the credential's name with which the text begins, or 0 if there is none. */
-static size_t match_credential(struct bytes text)
-{
-    static const char *const names[] = {"aws_access_key_id", "aws_secret_access_key",
-                                        "aws_session_token", "aws_security_token"};
-
-    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
-        if (starts_with(text, names[i])) {
-            return strlen(names[i]);
-        }
+    if (property->abridged == property->value) {
+        extend(parser, bytes_from_string("\n..."));
+        property->value = keep(parser, parser->value);
     }
-    return 0;
-}
-
-/* Returns where the first name of a credential ends in the line, or 0 if there is none. */
-static size_t find_credential(struct bytes line)
-{
-    for (size_t start = 0; start < line.size; start++) {
-        size_t size = match_credential(bytes_from(line.data + start, line.size - start));
-
-        if (size > 0) {
-            return start + size;
-        }
-    }
-    return 0;
-}
-
-/* True if the shell would begin a new command on the next line: no quote is open, and there is no
- * final backslash. Counting quotes is not enough after a here-document, or after one of the three
- * expansions within which they nest. See "Double-Quotes" in POSIX's Shell Command Language. */
-static bool is_complete(const char *command)
-{
-    static const char *const openers[] = {"<<", "$(", "${", "`"};
-    char quote = '\0';
-
-    for (size_t i = 0; i < ARRAY_SIZE(openers); i++) {
-        if (strstr(command, openers[i]) != NULL) {
-            return false;
-        }
-    }
-    for (const char *at = command; *at != '\0'; at++) {
-        if (*at == '\\' && quote != '\'') {
-            if (*++at == '\0') {
-                return false;
-            }
-        } else if (quote == '\0' && (*at == '\'' || *at == '"')) {
-            quote = *at;
-        } else if (*at == quote) {
-            quote = '\0';
-        }
-    }
-    return quote == '\0';
-}
-
-/* True if the text has only the characters of a key or token. None of them is syntax to a shell. */
-static bool is_plain_word(struct bytes text)
-{
-    static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
-                                "0123456789+/=_-";
-
-    for (size_t i = 0; i < text.size; i++) {
-        if (memchr(plain, text.data[i], sizeof(plain) - 1) == NULL) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* Returns where the secret begins if the command's next line is just "name:secret", or else 0. The
- * shell would take that line for a program and quote it as not found. Without the secret, it fails
- * in the same way. Other lines may set such a variable, or have such an argument. */
-static size_t find_credential_in_command(const char *command, struct bytes line)
-{
-    size_t end = match_credential(line);
-    struct bytes secret;
-
-    if (end == 0 || end == line.size || line.data[end] != ':') {
-        return 0;
-    }
-    secret = bytes_from(line.data + end + 1, line.size - end - 1);
-    return is_plain_word(secret) && is_complete(command) ? end + 1 : 0;
-}
-
-/* Adds a line to the property's value, which is not empty. Messages quote wrong values, so the
- * value ends at the name of a credential that was indented by mistake. A command loses only the
- * secret, because its later lines decide whether it succeeds. */
-static void continue_value(struct parser *parser, const struct property *property,
-                           struct bytes line)
-{
-    const char *strings = (const char *)parser->ini->strings.data;
-    bool is_command = strcasecmp(strings + property->key, "credential_process") == 0;
-    size_t end = is_command ? find_credential_in_command(strings + property->value, line)
-                            : find_credential(line);
-
-    if (!parser->has_credential) {
-        extend(parser, bytes_from("\n", 1));
-        extend(parser, end > 0 ? bytes_from(line.data, end) : line);
-        parser->has_credential = end > 0 && !is_command;
-    }
+    extend(parser, bytes_from("\n", 1));
+    extend(parser, line);
 }
 
 /* Reads a line that is indented more than the property before it. Below an empty value it is a
@@ -345,7 +251,7 @@ static void read_continuation(struct parser *parser, struct bytes line)
     struct bytes value;
 
     if (property.subkey == 0 && ini->strings.data[property.value] != '\0') {
-        continue_value(parser, &property, cut_comment(line));
+        continue_value(parser, cut_comment(line));
         return;
     }
     /* The AWS CLI accepts no colon here (_parse_nested in botocore/configloader.py). */
@@ -355,6 +261,7 @@ static void read_continuation(struct parser *parser, struct bytes line)
     }
     property.subkey = keep(parser, key);
     property.value = keep(parser, value);
+    property.abridged = property.value;
     add(parser, property);
 }
 
@@ -393,7 +300,8 @@ ddblock_status ini_parse(struct bytes text, struct ini **ret_ini, ddblock_error 
     if (parser.ini == NULL) {
         return status_set(error, DDBLOCK_NO_MEMORY, "out of memory");
     }
-    /* A line needs at most its own bytes and two NULs, so twice the size of the text is enough. */
+    /* Twice the size of the text is enough. Only the first line of a value is stored twice, and the
+     * NULs and dots need at most twice the room of the separators, line feeds and indentation. */
     buffer_init(&parser.ini->strings, 2 * text.size + 16);
     (void)keep(&parser, bytes_from(NULL, 0));
     while (parser.rest.size > 0 && parser.mistake == NULL && !parser.no_memory) {
@@ -444,7 +352,8 @@ const char *ini_find_alike(const struct ini *ini, const char *section)
     return NULL;
 }
 
-const char *ini_get(const struct ini *ini, const char *section, const char *key, const char *subkey)
+static const struct property *find(const struct ini *ini, const char *section, const char *key,
+                                   const char *subkey)
 {
     for (size_t i = ini != NULL ? ini->count : 0; i > 0; i--) {
         const struct property *property = &ini->properties[i - 1];
@@ -452,10 +361,25 @@ const char *ini_get(const struct ini *ini, const char *section, const char *key,
         if (strcmp(string_at(ini, property->section), section) == 0 &&
             strcasecmp(string_at(ini, property->key), key) == 0 &&
             strcasecmp(string_at(ini, property->subkey), subkey != NULL ? subkey : "") == 0) {
-            return string_at(ini, property->value);
+            return property;
         }
     }
     return NULL;
+}
+
+const char *ini_get(const struct ini *ini, const char *section, const char *key, const char *subkey)
+{
+    const struct property *property = find(ini, section, key, subkey);
+
+    return property != NULL ? string_at(ini, property->value) : NULL;
+}
+
+const char *ini_get_abridged(const struct ini *ini, const char *section, const char *key,
+                             const char *subkey)
+{
+    const struct property *property = find(ini, section, key, subkey);
+
+    return property != NULL ? string_at(ini, property->abridged) : NULL;
 }
 
 const char *ini_find_colon(const struct ini *ini, const char *section, const char *const *keys)
@@ -470,7 +394,8 @@ const char *ini_find_colon(const struct ini *ini, const char *section, const cha
             continue;
         }
         for (const char *const *key = keys; *key != NULL; key++) {
-            if (before.size == strlen(*key) && starts_with(before, *key)) {
+            if (before.size == strlen(*key) &&
+                strncasecmp((const char *)before.data, *key, before.size) == 0) {
                 return *key;
             }
         }

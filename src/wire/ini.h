@@ -33,11 +33,15 @@ bool ini_has_section(const struct ini *ini, const char *section);
 const char *ini_find_alike(const struct ini *ini, const char *section);
 
 /* Returns the value of a property or, with a subkey, of a property nested in it; NULL if there is
- * none. Keys are case-insensitive, and the last duplicate wins. If an indented line of the value
- * names a credential, the value ends with that name. In credential_process, only a line that is
- * just "name:secret" changes: it loses the secret. The result is valid as long as ini. */
+ * none. Keys are case-insensitive, and the last duplicate wins. The result is valid as long as
+ * ini. */
 const char *ini_get(const struct ini *ini, const char *section, const char *key,
                     const char *subkey);
+
+/* Like ini_get, but all lines of the value after the first are replaced by the one line "...". They
+ * may be secrets that were indented by mistake, so only this form may get into a message. */
+const char *ini_get_abridged(const struct ini *ini, const char *section, const char *key,
+                             const char *subkey);
 
 /* Finds a line such as "key: a=b", which is split at its "=" and so does not set that key. keys
  * ends with NULL. Returns the member of keys with which the first such line begins, or NULL. */

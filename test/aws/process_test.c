@@ -51,6 +51,20 @@ TEST(a_process)
     }
 }
 
+TEST(the_shell_gets_every_line_of_a_command)
+{
+    struct credentials_case c;
+
+    case_begin(&c);
+    case_write(&c, ".aws/config",
+               "[default]\ncredential_process = AWS_SECRET_ACCESS_KEY=unused\n"
+               "  AWS_SECRET_ACCESS_KEY=" KEY "\n"
+               "  printf '{\"Version\":1,\"AccessKeyId\":\"ID\",\"SecretAccessKey\":\"%s\"}' \\\n"
+               "    \"$AWS_SECRET_ACCESS_KEY\"\n");
+    case_expect_found(&c, "ID", KEY, NULL, -1, "the credential_process of the profile \"default\"");
+    case_end(&c);
+}
+
 /* Tools write "" for what they have not, and PowerShell begins with a byte-order mark. */
 TEST(a_process_that_has_no_token)
 {

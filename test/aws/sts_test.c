@@ -228,6 +228,25 @@ TEST(sts_refuses)
     case_end(&without);
 }
 
+/* STS quotes the parameters that it rejects. */
+TEST(sts_is_not_sent_an_indented_secret)
+{
+    struct credentials_case c;
+
+    case_begin(&c);
+    case_reply(&c, 400, "<Error><Code>ValidationError</Code></Error>");
+    case_serve(&c);
+    case_set(&c, "AWS_ENDPOINT_URL_STS", c.url);
+    case_write(&c, ".aws/config",
+               "[default]\nsource_profile = default\n" KEYS "role_arn = r\n " MARK
+               "\nrole_session_name = n\n " MARK "\nexternal_id = e\n " MARK
+               "\nduration_seconds = 900\n " MARK "\n");
+    case_expect_failed(&c, DDBLOCK_NO_CREDENTIALS, "ValidationError");
+    case_expect_request(&c, 0, "&RoleArn=r%0A...&");
+    case_expect_not_in_request(&c, 0, MARK);
+    case_end(&c);
+}
+
 TEST(web_identity)
 {
     struct credentials_case c;

@@ -152,7 +152,7 @@ def test_a_session_causes_no_warning_about_the_profile(home, dynamodb, caplog):
 
 def test_an_error_does_not_quote_an_indented_secret(home):
     configure(home, "[default]\n" + keys("USUAL") + "ca_bundle = a\n  aws_session_token: s3cret\n")
-    with pytest.raises(ddblock.Error, match="aws_session_token") as raised:
+    with pytest.raises(ddblock.Error, match=r"a\\x0A\.\.\.") as raised:
         show(endpoint="https://127.0.0.1:1")
     assert "s3cret" not in str(raised.value)
 

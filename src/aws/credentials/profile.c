@@ -51,7 +51,7 @@ static struct profile_link step_to(const struct lookup *lookup, const char *prof
 
 static const char *say(const struct profile_link *step, const char *key)
 {
-    return aws_config_profile(step->lookup.config, step->lookup.profile, key);
+    return aws_config_setting(step->lookup.config, step->lookup.profile, key);
 }
 
 static enum credentials_answer fail(const struct profile_link *step, const char *what,
@@ -251,7 +251,8 @@ static bool uses_sso(const struct profile_link *step)
 static enum credentials_answer get_other(const struct profile_link *step,
                                          struct credentials **ret_credentials, ddblock_error *error)
 {
-    const char *command = say(step, "credential_process");
+    const char *command =
+        aws_config_profile(step->lookup.config, step->lookup.profile, "credential_process");
 
     if (say(step, "web_identity_token_file") != NULL) {
         return fail(step, "has web_identity_token_file but not role_arn", error);

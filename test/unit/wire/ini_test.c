@@ -85,62 +85,41 @@ TEST(a_colon_separates_only_in_a_line_without_an_equals_sign)
     expect_wrong("[s]\nk =\n  l: v\n", "line 3 is not a nested property, \"key = value\"");
 }
 
-TEST(a_value_ends_where_an_indented_line_names_a_credential)
+TEST(only_the_abridged_value_loses_its_further_lines)
 {
-    static const char *const cases[][2] = {
-        {"aws_secret_access_key = x", "a\naws_secret_access_key"},
-        {"AWS_SESSION_TOKEN=x", "a\nAWS_SESSION_TOKEN"},
-        {"aws_security_token: x==", "a\naws_security_token"},
-        {"export AWS_ACCESS_KEY_ID=x AWS_SECRET_ACCESS_KEY=x", "a\nexport AWS_ACCESS_KEY_ID"},
-        {"$Env:AWS_SESSION_TOKEN=\"x\"", "a\n$Env:AWS_SESSION_TOKEN"},
-        {"b\r\n  aws_session_token =\r\n\r\n  x\r\n  x\r", "a\nb\naws_session_token"},
-        {"b # aws_session_token\n  c", "a\nb\nc"},
+    static const char *const cases[][3] = {
+        {"a", "a", "a"},
+        {"a\n  # b\n", "a", "a"},
+        {"a\n  aws_secret_access_key:x", "a\naws_secret_access_key:x", "a\n..."},
+        {"a # b\r\n  \"SecretAccessKey\": \"x\",\r\n\r\n\tc # d\r",
+         "a\n\"SecretAccessKey\": \"x\",\nc", "a\n..."},
     };
-    char text[256];
 
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        snprintf(text, sizeof(text), "[s]\nk = a\n  %s\nl = b\n  c\n", cases[i][0]);
-        expect(text, "s", "k", NULL, cases[i][1]);
-        expect(text, "s", "l", NULL, "b\nc");
+        struct ini *ini;
+        char text[256];
+
+        snprintf(text, sizeof(text), "[s]\nk = %s\nl = b\n  c\nm =\n  n = d\n", cases[i][0]);
+        ini = parse(text);
+        assert_string_equal(ini_get(ini, "s", "k", NULL), cases[i][1]);
+        assert_string_equal(ini_get_abridged(ini, "s", "k", NULL), cases[i][2]);
+        assert_string_equal(ini_get(ini, "s", "l", NULL), "b\nc");
+        assert_string_equal(ini_get_abridged(ini, "s", "l", NULL), "b\n...");
+        assert_string_equal(ini_get_abridged(ini, "s", "m", "n"), "d");
+        assert_null(ini_get_abridged(ini, "s", "n", NULL));
+        ini_destroy(ini);
     }
-    expect("[s]\nCredential_Process = a\n  export AWS_SESSION_TOKEN=x\n  b\n", "s",
-           "credential_process", NULL, "a\nexport AWS_SESSION_TOKEN=x\nb");
-    expect("[s]\n  k = a\n  aws_session_token = x\n", "s", "aws_session_token", NULL, "x");
 }
 
-TEST(a_command_loses_only_a_secret_that_the_shell_would_quote)
+/* These values need the most room in proportion to their text. */
+TEST(both_forms_of_many_short_values_fit)
 {
-    static const char *const cases[][2] = {
-        {"a\n  aws_secret_access_key:x\n  b", "a\naws_secret_access_key:\nb"},
-        {"a\n  aws_session_token:aZ09+/_-== # b", "a\naws_session_token:"},
-        {"a\n  AWS_SESSION_TOKEN:x\n  aws_security_token:y",
-         "a\nAWS_SESSION_TOKEN:\naws_security_token:"},
-        {"a\n  aws_session_token: x", "a\naws_session_token: x"},
-        {"a\n  aws_session_token: \\\n  x", "a\naws_session_token: \\\nx"},
-        {"a\n  aws_session_token:x\\\n  y", "a\naws_session_token:x\\\ny"},
-        {"a\n  aws_session_token:\"x\n  y\"", "a\naws_session_token:\"x\ny\""},
-        {"a\n  aws_session_token:x || b", "a\naws_session_token:x || b"},
-        {"case $1 in\n  aws_session_token:*) b", "case $1 in\naws_session_token:*) b"},
-        {"a\n  aws_access_key_id = x\n  region=y", "a\naws_access_key_id = x\nregion=y"},
-        {"case $1 in\n  aws_session_token ) b", "case $1 in\naws_session_token ) b"},
-        {"a\n  AWS_SESSION_TOKEN=x b", "a\nAWS_SESSION_TOKEN=x b"},
-        {"a\n  get aws_session_token b", "a\nget aws_session_token b"},
-        {"get \\\n  aws_session_token:b", "get \\\naws_session_token:b"},
-        {"p -c 'a\n  aws_session_token:1'", "p -c 'a\naws_session_token:1'"},
-        {"p \"it's \\\"\n  aws_session_token:1\"", "p \"it's \\\"\naws_session_token:1\""},
-        {"x=\"$(p \"a\n  aws_session_token:1\")\"", "x=\"$(p \"a\naws_session_token:1\")\""},
-        {"x=\"`p \"a\n  aws_session_token:1\"`\"", "x=\"`p \"a\naws_session_token:1\"`\""},
-        {"x=\"${u:-\"a\n  aws_session_token:1\"}\"", "x=\"${u:-\"a\naws_session_token:1\"}\""},
-        {"p <<E\n  aws_session_token:1\n  E", "p <<E\naws_session_token:1\nE"},
-        {"p \"it's\" 'a\\'\n  aws_session_token:x", "p \"it's\" 'a\\'\naws_session_token:"},
-    };
+    char text[8192] = "[s]";
 
-    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        char text[128];
-
-        snprintf(text, sizeof(text), "[s]\ncredential_process = %s\n", cases[i][0]);
-        expect(text, "s", "credential_process", NULL, cases[i][1]);
+    for (size_t size = strlen(text); size + 8 < sizeof(text); size += 7) {
+        memcpy(text + size, "\nk=v\n w", 7);
     }
+    expect(text, "s", "k", NULL, "v\nw");
 }
 
 TEST(a_colon_in_a_value_does_not_hide_a_forgotten_equals_sign)

@@ -31,7 +31,7 @@ static void write_variable(struct buffer *word, const struct lookup *lookup, con
 static ddblock_status write_words(const struct lookup *lookup, struct buffer words[WORDS],
                                   ddblock_error *error)
 {
-    const char *region = aws_config_profile(lookup->config, lookup->profile, "region");
+    const char *region = aws_config_setting(lookup->config, lookup->profile, "region");
     struct region fallback = {0};
 
     /* A renewal works only in the region of the login, which older CLIs do not remember
