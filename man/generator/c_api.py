@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 import c_headers
-from c_headers import Entry
+from c_headers import Entry, Header
 
 COMPILE = "cc program.c $(pkg-config --cflags --libs ddblock)"
 # What a comment can refer to: a document, a manual page, a header, a name with an underscore, or

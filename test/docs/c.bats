@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# c.bats - the examples, docs/cpp.md and the C reference, with an installed library. commits.bats follows docs/c.md.
+# c.bats - the examples, docs/cpp.md and the C reference, with an installed library. commits.bats follows the C guide.
 
 load helpers
 

@@ -186,7 +186,7 @@ in_texts() {
 
 # Installed programs and copied templates outlive the manual that they came with. Never shorten this list.
 @test "the pages that released messages and templates name still exist" {
-    ls "$ROOT"/docs/{c,install,monitoring,operations,protocol,testing,tutorial}.md
+    ls "$ROOT"/docs/{c,c-commits,install,monitoring,operations,protocol,testing,tutorial}.md
 }
 
 @test "the pages that the sources name exist" {

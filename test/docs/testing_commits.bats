@@ -100,7 +100,7 @@ follow_node_guide() {
 @test "C++: commits in doubt, and a late one" {
     eval "$(page ministack sh | grep ^export)"
     ddblock table create --if-not-exists locks
-    block docs/c.md __wrap c >fault.c
+    block docs/c-commits.md __wrap c >fault.c
     cat >test.cpp <<'CPP'
 #include <cassert>
 #include <ddblock/ddblock.hpp>
