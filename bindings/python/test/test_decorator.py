@@ -152,6 +152,13 @@ def test_a_wrong_call_does_not_use_up_a_run(memory: Store, function: Callable[..
     assert report(5) == 5
 
 
+@pytest.mark.parametrize("name", ["a", "a-{day}"])
+@pytest.mark.parametrize("kind", [property, classmethod, functools.cached_property])
+def test_what_cannot_be_called_is_refused_at_once(memory: Store, name: str, kind: type) -> None:
+    with pytest.raises(TypeError, match=f"cannot decorate a {kind.__name__}, .* directly above"):
+        memory.lock(name)(kind(lambda day: day))
+
+
 def test_a_method_or_partial_may_hide_a_decorator_that_adds_an_argument(memory: Store) -> None:
     work = with_database(lambda database, first, day: day)
     for function in (functools.partial(work, "first"), types.MethodType(work, "first")):
