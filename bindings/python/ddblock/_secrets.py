@@ -91,16 +91,27 @@ def is_of_botocore(module: str) -> bool:
     return module.partition(".")[0] in _PACKAGES
 
 
+def first_line(text: str) -> str:
+    """Cuts an error's text at its first line break, since it may quote a setting of the profile.
+
+    A line that is indented by mistake continues the setting above it, and may hold a secret:
+    https://docs.python.org/3/library/configparser.html#supported-ini-file-structure
+    """
+    first, _, rest = text.partition("\n")
+    return f"{first}... (cut at a line break, which a secret could follow)" if rest else first
+
+
 def harmless_text(error: BaseException, *more_kinds: str) -> str:
     """Returns the error's text, or "" if that might have a secret."""
     if not any(kind.__name__ in _HARMLESS_ERRORS + more_kinds for kind in type(error).__mro__):
         return ""
     if isinstance(error, OSError) and error.filename:  # str() would double a path's backslashes.
-        return f"{error.strerror}: {error.filename}"
+        return first_line(f"{error.strerror}: {error.filename}")
     # The URL of a container's service can have a secret in its login, path or query.
     if url := getattr(error, "kwargs", {}).get("endpoint_url"):
-        return str(error).replace(url, urlsplit(url).netloc.rpartition("@")[2])
-    return str(error)
+        host = urlsplit(url.partition("\n")[0]).netloc.rpartition("@")[2]
+        return first_line(str(error).replace(url, host))
+    return first_line(str(error))
 
 
 def error_code(reply: Any) -> str:

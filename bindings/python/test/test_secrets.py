@@ -131,6 +131,36 @@ def test_a_session_still_says_what_the_user_must_do(ask, home):
     assert "RuntimeError: unlock the vault" in ask(session=session)
 
 
+ROLE = "role_arn = arn:aws:iam::111122223333:role/locker\n"
+
+
+@pytest.mark.parametrize("secret", [f"aws_session_token = {MARK}", f'{{"AnyName": "{MARK}"}}'])
+@pytest.mark.parametrize(
+    ("settings", "value"),
+    [
+        (f"{ROLE}source_profile", "base"),
+        (f"{ROLE}credential_source", "Environment"),
+        (f"{ROLE}web_identity_token_file", "no-such-file"),
+        ("sso_account_id = 111122223333\nsso_role_name = locker\nsso_session", "work"),
+        ("metadata_service_timeout", "12345"),
+    ],
+)
+def test_a_sessions_error_quotes_no_indented_line(settings, value, secret, ask, home):
+    configure(home, f"[default]\n{settings} = {value}\n  {secret}\n")
+    assert f"{value}... (cut at a line break" in ask(session=boto3.Session(region_name="eu-west-1"))
+
+
+def test_a_sessions_region_is_quoted_without_an_indented_line(ask, home):
+    configure(home, f"[default]\n{KEYS}region = eu-west-1\n  {MARK}\n")
+    assert "eu-west-1... (cut at" in ask(session=boto3.Session())
+
+
+def test_a_backslash_in_a_sessions_error_is_no_line_break(ask):
+    session = boto3.Session(region_name="eu-west-1")
+    session.get_credentials = mock.Mock(side_effect=OSError(2, "missing", r"C:\new\keys"))
+    assert "keys'" in ask(session=session)
+
+
 def test_a_sessions_error_may_be_frozen(ask):
     @dataclass(frozen=True)
     class VaultError(Exception):
