@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ctypes
 import io
+import math
 import os
 import sys
 from collections.abc import Iterator
@@ -131,13 +132,18 @@ class Asyncio(Loop):
         self.loop.add_reader(fd, readable)
         return lambda: self.loop.remove_reader(fd)
 
-    async def sleep(self, futex: Futex, seen: int) -> None:
+    async def sleep(self, futex: Futex, seen: int, seconds: float) -> None:
         woken = sys.modules["asyncio"].Event()
-        with self.listening(futex, woken.set) as has_pipe:
-            if not has_pipe:
-                await self._sleep_without_pipe(futex, seen, woken)
-            elif futex.word.value == seen:
-                await woken.wait()
+        timer = self.loop.call_later(seconds, woken.set) if seconds < math.inf else None
+        try:
+            with self.listening(futex, woken.set) as has_pipe:
+                if not has_pipe:
+                    await self._sleep_without_pipe(futex, seen, woken)
+                elif futex.word.value == seen:
+                    await woken.wait()
+        finally:
+            if timer is not None:
+                timer.cancel()
 
     async def _sleep_without_pipe(self, futex: Futex, seen: int, woken: Any) -> None:
         """Has the connection's worker wake the task. That needs no descriptor and no timer."""

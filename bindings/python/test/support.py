@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import logging
 import os
 import subprocess
+import threading
 import time
 from pathlib import Path
 from typing import Any, Callable
@@ -52,6 +54,26 @@ def break_lock(locks: ddblock.Store, name: ddblock.Name) -> None:
         return True
 
     eventually(broken)
+
+
+class HungHandler(logging.Handler):
+    """Hangs at its first line, as a handler that uses the network does in an outage."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.began = threading.Event()
+        self.recovered = threading.Event()
+
+    def emit(self, record: logging.LogRecord) -> None:
+        self.began.set()
+        self.recovered.wait(PATIENCE)
+        self.recovered.set()
+
+    def check_still_hangs(self) -> None:
+        """Fails if the test has waited for the handler. Otherwise lets the handler continue."""
+        assert self.began.wait(PATIENCE)
+        assert not self.recovered.is_set()
+        self.recovered.set()
 
 
 class Program(subprocess.Popen[str]):

@@ -1,6 +1,7 @@
 """Fail-closed locks, which stay held if their release fails."""
 
 import asyncio
+import logging
 import math
 import pickle
 import re
@@ -10,9 +11,9 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Callable
 
 import pytest
-from forms import Form, member
+from forms import DECORATORS, Form, member
 from front import Front, Request
-from support import PATIENCE, Python, eventually
+from support import PATIENCE, HungHandler, Python, break_lock, eventually
 
 import ddblock
 from ddblock import Store
@@ -23,6 +24,13 @@ MAY_STAY_HELD = "so this fail-closed lock may stay held until it is broken"
 @pytest.fixture
 def closed() -> Iterator[Store]:
     with ddblock.memory(fail_closed=True, retry_period=0.005, owner="us") as store:
+        yield store
+
+
+@pytest.fixture
+def closed_table(table: str) -> Iterator[Store]:
+    """Unlike a store in memory, this one logs."""
+    with ddblock.dynamodb(table, fail_closed=True) as store:
         yield store
 
 
@@ -67,6 +75,63 @@ def test_a_failed_release_is_logged_before_the_exception_leaves_the_block(
     assert record.levelname == "WARNING"
     assert record.getMessage().startswith(f"m: release failed, {MAY_STAY_HELD}: ")
     assert "DeleteItem" in record.getMessage()
+
+
+@pytest.mark.parametrize("level", ["WARNING", "INFO"])
+@pytest.mark.parametrize("hold", DECORATORS, ids=str)
+def test_a_hung_handler_does_not_keep_an_exception_in_the_block(
+    hold: Form, closed_table: Store, hung_handler: HungHandler, level: str
+) -> None:
+    def work(_: object) -> None:
+        break_lock(closed_table, "m")  # This makes the release fail.
+        logging.getLogger("ddblock").setLevel(level)
+        raise KeyError
+
+    with pytest.raises(KeyError):
+        hold(closed_table, work)
+    hung_handler.check_still_hangs()
+
+
+def test_a_hung_handler_blocks_no_loop_even_if_no_thread_can_start(
+    closed_table: Store, hung_handler: HungHandler, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def work() -> None:
+        async with closed_table.lock("a"):
+            break_lock(closed_table, "a")
+            monkeypatch.setattr("ddblock._callbacks.start_named_thread", refuse)
+            raise KeyError
+
+    def refuse(*_: object) -> None:
+        raise ddblock._threads.NoThread
+
+    with pytest.raises(KeyError):
+        asyncio.run(work())
+    assert not hung_handler.began.is_set()
+    hung_handler.recovered.set()
+
+
+@pytest.mark.parametrize("call", ["group.try_acquire()", "asyncio.run(group.try_acquire_async())"])
+def test_a_group_that_gives_up_logs_its_failed_release_before_it_returns(
+    python: Python, refusing: str, call: str
+) -> None:
+    source = f"""
+        import asyncio, logging, os, time
+        logging.getLogger("ddblock").addFilter(lambda _: time.sleep(0.1) or True)
+        locks.lock("busy").acquire()
+        group = locks.lock_all(["a", "busy"])
+        assert {call} is None
+        os._exit(0)  # as a child of multiprocessing does
+    """
+    (warning,) = python(source, refusing).communicate(timeout=PATIENCE)[1].splitlines()
+    assert warning.startswith(f"a: release failed, {MAY_STAY_HELD}")
+
+
+def test_a_group_that_gives_up_cleanly_does_not_wait_for_the_log(
+    closed: Store, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("ddblock._log.Log.delivering", fail)
+    with closed.lock("busy"):
+        assert closed.lock_all(["a", "busy"]).try_acquire() is None
 
 
 @pytest.mark.parametrize(
