@@ -120,7 +120,7 @@ TEST(a_missing_services_section)
         {.config = "[default]\n" SERVICES "[services Local]\n",
          .has_key_variables = true,
          .warning = "[services Local] is in the config file"},
-        {.config = "[default]\n" SERVICES "  " COLON, .warning = "local\\x0Aaws_session_token]"},
+        {.config = "[default]\n" SERVICES "  " COLON, .warning = "local\\x0A...]"},
         {.config = "[default]\n" SERVICES "[services local]\n"},
         {.config = "[default]\n[profile unused]\n" SERVICES},
         {"p", .config = "[profile p]\n" SERVICES "[profile q]\n", .options.profile = "q"},
