@@ -13,11 +13,13 @@
 #include "wire/ini.h"
 
 enum { SECTION_SIZE_MAX = 512 }; /* far more than any profile name */
+enum { SHOWN_PATH_SIZE = 128 };  /* two paths must leave room for the rest of a message */
 
 struct aws_config {
     struct ini *config;
     struct ini *credentials;
     char names[320];
+    char skipped[320]; /* the clause of aws_config_skipped, or "" */
 };
 
 /* Finds the path of a file. False if that needs HOME, which is unknown. */
@@ -57,8 +59,10 @@ static void warn_of_mode(const struct aws_settings *settings, const char *path, 
     }
 }
 
+/* Writes the file's escaped path into ret_skipped if it is skipped because it is unreadable. */
 static ddblock_status load(const struct aws_settings *settings, const char *variable,
-                           const char *name, struct ini **ret_ini, ddblock_error *error)
+                           const char *name, struct ini **ret_ini,
+                           char ret_skipped[SHOWN_PATH_SIZE], ddblock_error *error)
 {
     char path[AWS_PATH_SIZE];
     char escaped[256];
@@ -83,6 +87,8 @@ static ddblock_status load(const struct aws_settings *settings, const char *vari
         status = status_set(&reason, DDBLOCK_UNAVAILABLE, "no file descriptor is left");
     } else if (!counts_as_absent(settings, variable, code)) {
         status = status_set(&reason, DDBLOCK_INVALID, "%s", small_file_explain(code));
+    } else if (code == EACCES) {
+        (void)text_escape_path(ret_skipped, SHOWN_PATH_SIZE, bytes_from_string(path));
     }
     buffer_finish(&text);
     if (code == 0 && strcmp(name, "credentials") == 0) {
@@ -96,39 +102,59 @@ static ddblock_status load(const struct aws_settings *settings, const char *vari
     return status == DDBLOCK_OK ? status : status_set(error, status, "%s", reason.message);
 }
 
-static void set_names(struct aws_config *config, const struct aws_settings *settings)
+/* Joins two texts with a word, leaving out any that is empty. Returns the length. */
+static size_t join(char *target, size_t size, char texts[2][SHOWN_PATH_SIZE], const char *word)
+{
+    return text_append(target, size, 0, "%s%s%s", texts[0],
+                       texts[0][0] != '\0' && texts[1][0] != '\0' ? word : "", texts[1]);
+}
+
+static void set_names(struct aws_config *config, const struct aws_settings *settings,
+                      char skipped[2][SHOWN_PATH_SIZE])
 {
     static const char *const variables[] = {"AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"};
     static const char *const defaults[] = {"~/.aws/config", "~/.aws/credentials"};
-    char escaped[2][128];
+    char searched[2][SHOWN_PATH_SIZE] = {"", ""};
+    size_t used;
 
     for (size_t i = 0; i < 2; i++) {
         const char *path = environment_get(&settings->environment, variables[i]);
 
-        (void)text_escape_path(escaped[i], sizeof(escaped[i]),
-                               bytes_from_string(path != NULL ? path : defaults[i]));
+        if (skipped[i][0] == '\0') {
+            (void)text_escape_path(searched[i], sizeof(searched[i]),
+                                   bytes_from_string(path != NULL ? path : defaults[i]));
+        }
     }
-    (void)snprintf(config->names, sizeof(config->names), "%s or %s%s", escaped[0], escaped[1],
-                   environment_get(&settings->environment, "HOME") == NULL ? " (HOME is not set)"
-                                                                           : "");
+    used = join(config->names, sizeof(config->names), searched, " or ");
+    if (used == 0) {
+        (void)text_append(config->names, sizeof(config->names), used, "any readable file");
+    } else if (environment_get(&settings->environment, "HOME") == NULL) {
+        (void)text_append(config->names, sizeof(config->names), used, " (HOME is not set)");
+    }
+    used = join(config->skipped, sizeof(config->skipped), skipped, " and ");
+    if (used > 0) {
+        (void)text_append(config->skipped, sizeof(config->skipped), used, " %s",
+                          small_file_explain(EACCES));
+    }
 }
 
 ddblock_status aws_config_load(const struct aws_settings *settings, struct aws_config **ret_config,
                                ddblock_error *error)
 {
     struct aws_config *config = calloc(1, sizeof(*config));
+    char skipped[2][SHOWN_PATH_SIZE] = {"", ""};
     ddblock_status status;
 
     if (config == NULL) {
         return status_set(error, DDBLOCK_NO_MEMORY, "out of memory");
     }
-    set_names(config, settings);
-    status = load(settings, "AWS_CONFIG_FILE", "config", &config->config, error);
+    status = load(settings, "AWS_CONFIG_FILE", "config", &config->config, skipped[0], error);
     if (status == DDBLOCK_OK) {
         status = load(settings, "AWS_SHARED_CREDENTIALS_FILE", "credentials", &config->credentials,
-                      error);
+                      skipped[1], error);
     }
     if (status == DDBLOCK_OK) {
+        set_names(config, settings, skipped);
         *ret_config = config;
         config = NULL; /* now the caller's */
     }
@@ -148,6 +174,11 @@ void aws_config_destroy(struct aws_config *config)
 const char *aws_config_names(const struct aws_config *config)
 {
     return config->names;
+}
+
+const char *aws_config_skipped(const struct aws_config *config)
+{
+    return config != NULL && config->skipped[0] != '\0' ? config->skipped : NULL;
 }
 
 bool aws_config_has_files(const struct aws_config *config)

@@ -9,7 +9,8 @@
 struct aws_config;
 
 /* Reads both files: AWS_CONFIG_FILE, AWS_SHARED_CREDENTIALS_FILE, or those in ~/.aws. A missing
- * file counts as empty. Warns in the log if others may read the credentials file.
+ * file counts as empty, and so does one in ~/.aws that this user may not read. Warns in the log if
+ * others may read the credentials file.
  *
  * Returns DDBLOCK_INVALID if a file cannot be read or parsed, with the file's name and the number
  * of any bad line; DDBLOCK_NO_MEMORY. */
@@ -59,7 +60,13 @@ const char *aws_config_section(const struct aws_config *config, const char *kind
 const char *aws_config_endpoint(const struct aws_config *config, const char *profile,
                                 const char *service);
 
-/* Returns the names of both files as "A or B", for a message that says what is not in them. */
+/* Returns the names of the files as "A or B", for a message that says what is not in them. Leaves
+ * out a file that was skipped as unreadable. */
 const char *aws_config_names(const struct aws_config *config);
+
+/* Returns a clause that names the files that were skipped as unreadable, and the cause. It belongs
+ * in every message about something that they might contain. Returns NULL if there are none, or if
+ * config is NULL. */
+const char *aws_config_skipped(const struct aws_config *config);
 
 #endif

@@ -46,11 +46,12 @@ static const char *const known_keys[] = {
     NULL,
 };
 
-/* Logs the profile's name, followed by the formatted text. */
+/* Logs the profile's name, followed by the formatted text and by any file that was skipped. */
 __attribute__((format(printf, 2, 3))) static void warn(const struct lookup *lookup,
                                                        const char *format, ...)
 {
     const ddblock_dynamodb_options *options = &lookup->settings->options;
+    const char *skipped = aws_config_skipped(lookup->config);
     char name[NAME_SIZE_MAX];
     char line[WARNING_SIZE_MAX];
     size_t used = text_append(line, sizeof(line), 0, "the profile \"%s\" ",
@@ -60,6 +61,9 @@ __attribute__((format(printf, 2, 3))) static void warn(const struct lookup *look
     va_start(arguments, format);
     (void)vsnprintf(line + used, sizeof(line) - used, format, arguments);
     va_end(arguments);
+    if (skipped != NULL) {
+        (void)text_append(line, sizeof(line), strlen(line), "; %s", skipped);
+    }
     callback_log(options->log, options->log_user, DDBLOCK_LOG_WARNING, LOG_TOPIC_PROFILE, line);
 }
 
@@ -141,6 +145,21 @@ static void check_colons(const struct lookup *lookup)
     }
 }
 
+/* This is not a warning, since it is normal in a container that does not run as root. But doctor
+ * shows every message with this topic. */
+static void tell_skipped(const struct lookup *lookup)
+{
+    const ddblock_dynamodb_options *options = &lookup->settings->options;
+    const char *skipped = aws_config_skipped(lookup->config);
+    char line[WARNING_SIZE_MAX];
+
+    if (skipped != NULL) {
+        (void)snprintf(line, sizeof(line), "%s, so any settings or credentials there are ignored",
+                       skipped);
+        callback_log(options->log, options->log_user, DDBLOCK_LOG_DEBUG, LOG_TOPIC_PROFILE, line);
+    }
+}
+
 void profile_warnings_log(const struct lookup *lookup)
 {
     const ddblock_dynamodb_options *options = &lookup->settings->options;
@@ -148,6 +167,7 @@ void profile_warnings_log(const struct lookup *lookup)
     if (options->log == NULL || options->access_key_id != NULL || options->credentials != NULL) {
         return;
     }
+    tell_skipped(lookup);
     check_existence(lookup);
     check_sso(lookup);
     check_services(lookup);

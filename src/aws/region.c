@@ -38,9 +38,11 @@ static const char *misspelling(const char *region, bool has_endpoint)
                : "is not a region like \"eu-west-1\"";
 }
 
-static ddblock_status no_region(const struct aws_settings *settings, ddblock_error *error)
+static ddblock_status no_region(const struct lookup *lookup, ddblock_error *error)
 {
-    if (settings->ignores_environment) {
+    const char *skipped = aws_config_skipped(lookup->config);
+
+    if (lookup->settings->ignores_environment) {
         (void)status_set(error, DDBLOCK_INVALID, "no region: " AWS_SETTINGS_IGNORED ", so give %s",
                          option_name(OPTION_REGION));
     } else {
@@ -48,6 +50,9 @@ static ddblock_status no_region(const struct aws_settings *settings, ddblock_err
                          "no region: give %s, or set AWS_REGION or AWS_DEFAULT_REGION, or region "
                          "in the profile, for example to \"eu-west-1\"",
                          option_name(OPTION_REGION));
+    }
+    if (skipped != NULL) {
+        status_append(error, skipped);
     }
     return option_blame(error, OPTION_NO_REGION);
 }
@@ -69,7 +74,7 @@ ddblock_status region_find(const struct lookup *lookup, bool has_endpoint,
         region = (struct found){"us-east-1", "the default for custom endpoints"};
     }
     if (region.value == NULL) {
-        return no_region(lookup->settings, error);
+        return no_region(lookup, error);
     }
     if (region_is_valid(region.value)) {
         wrong = misspelling(region.value, has_endpoint);

@@ -321,6 +321,10 @@ enum credentials_answer credentials_from_profile(const struct aws_settings *sett
     answer = aws_config_has_profile(lookup.config, lookup.profile)
                  ? resolve(&first, ret_credentials, error)
                  : no_profile(&first, error);
+    if (answer != CREDENTIALS_FOUND && error->status == DDBLOCK_NO_CREDENTIALS &&
+        aws_config_skipped(lookup.config) != NULL) {
+        status_append(error, aws_config_skipped(lookup.config));
+    }
     lookup_close(&lookup);
     return answer;
 }
