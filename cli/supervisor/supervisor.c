@@ -69,6 +69,8 @@ static void ask_witness(struct supervisor *supervisor)
 
     if (event->ended && witness->pid != 0) {
         event->group_interrupted = witness_last_saw(witness, SIGINT) != 0;
+        supervisor->had_interrupt_key =
+            event->group_interrupted || witness_last_saw(witness, SIGQUIT) != 0;
         supervisor->child.shared->tree.daemons.from_terminal =
             witness_last_saw(witness, event->end_signal != 0 ? event->end_signal : SIGINT);
         if (rules_need_sigint_sender(event)) {
