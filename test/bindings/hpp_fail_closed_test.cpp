@@ -158,6 +158,100 @@ void the_other_kinds_options_have_no_effect(ddblock::milliseconds value)
     EXPECT(open.acquire("d").token() == 1);
 }
 
+/* Each of these gets a lock after keep_on_failure(). */
+const struct fate {
+    const char *name;
+    bool stays_held;
+    void (*end)(client &, lock &);
+} fates[] = {
+    {"destructor", true, [](client &, lock &) {}},
+    {"never_wait", true, [](client &, lock &held) { held.never_wait(); }},
+    {"moved to a new lock", true, [](client &, lock &held) { lock other(std::move(held)); }},
+    {"assigned to another lock", true,
+     [](client &own, lock &held) { own.acquire("other") = std::move(held); }},
+    {"replaced", true, [](client &own, lock &held) { held = own.acquire("other"); }},
+    {"release", false, [](client &, lock &held) { held.release(); }},
+    {"release_done", false, [](client &, lock &held) { held.release_done(); }},
+    {"release_start", false, [](client &, lock &held) { held.release_start(); }},
+    {"release_all", false, [](client &own, lock &) { own.release_all(20s); }},
+    {"release_all without waiting", false,
+     [](client &own, lock &) {
+         std::error_code pending;
+
+         own.release_all(0s, pending);
+     }},
+};
+
+void only_an_explicit_release_frees_a_kept_lock(const std::string &path, const fate &way)
+{
+    std::fprintf(stderr, "keep_on_failure, %s\n", way.name);
+    {
+        client own(ddblock::store::file(path.c_str()), closed());
+        lock held = own.acquire("kept");
+
+        held.keep_on_failure();
+        way.end(own, held);
+    }
+    auto store = ddblock::store::file(path.c_str());
+
+    EXPECT(kind(store, "other") == DDBLOCK_ITEM_ABSENT);
+    EXPECT(client(store, closed()).try_acquire("kept").has_value() != way.stays_held);
+    if (way.stays_held) {
+        store.break_lock("kept", store.show("kept"));
+    }
+}
+
+void an_exception_keeps_only_the_locks_that_asked()
+{
+    auto store = ddblock::store::memory();
+    client own(store, closed());
+    std::error_code code = DDBLOCK_LOST;
+
+    try {
+        auto group = own.acquire_all({"a", "b"});
+
+        group[0].keep_on_failure(code);
+        throw std::runtime_error("the work failed");
+    } catch (const std::runtime_error &) {
+        EXPECT(!code && !own.try_acquire("a") && own.try_acquire("b"));
+    }
+    store.break_lock("a", store.show("a"));
+    EXPECT(own.try_acquire("a"));
+}
+
+void expect_keep_refused(lock &refused, std::string_view reason)
+{
+    std::error_code code;
+    std::string message;
+
+    refused.keep_on_failure(code);
+    EXPECT(code == DDBLOCK_INVALID);
+    try {
+        refused.keep_on_failure();
+    } catch (const ddblock::error &error) {
+        EXPECT(error.status() == DDBLOCK_INVALID);
+        message = error.what();
+    }
+    EXPECT(message.find(reason) != std::string::npos);
+}
+
+void only_a_held_fail_closed_lock_can_be_kept()
+{
+    auto store = ddblock::store::memory();
+    client open(store, options());
+    client own(store, closed());
+    lock expiring = open.acquire("open");
+    lock held = own.acquire("closed");
+    lock waiter = own.acquire_start("closed", acquire_options().within(ddblock::forever));
+    lock empty;
+
+    expect_keep_refused(expiring, "a fail-open lock would expire");
+    expect_keep_refused(waiter, "not held");
+    expect_keep_refused(empty, "not held");
+    expiring = lock();
+    EXPECT(open.try_acquire("open"));
+}
+
 } // namespace
 
 int main()
@@ -169,7 +263,12 @@ int main()
         only_a_failed_release_warns(directory + "/locks", way, false);
         only_a_failed_release_warns(directory + "/locks", way, true);
     }
+    for (const fate &way : fates) {
+        only_an_explicit_release_frees_a_kept_lock(directory + "/locks", way);
+    }
     std::filesystem::remove_all(directory);
+    an_exception_keeps_only_the_locks_that_asked();
+    only_a_held_fail_closed_lock_can_be_kept();
     each_way_to_acquire_respects_the_holder();
     a_held_lock_has_no_lease_token_or_data();
     for (auto value : {0ms, 1ms, -2ms, ddblock::milliseconds::min(), ddblock::forever}) {

@@ -292,6 +292,22 @@ released the fail-open lock' ]
     [[ $(./program) == 'the report already exists'*today* ]]
 }
 
+@test "cpp.md: a failed migration keeps its lock until it is broken" {
+    use_own_account
+    ddblock table create locks
+    block docs/cpp.md keep_on_failure cpp | sed 's/10min/100ms/' >program.cpp
+    bash -c "$(grep -o 'c++ .* -o program' "$ROOT/docs/cpp.md") -Wall -Wextra -Wpedantic -Wshadow -Werror"
+    ln -s /bin/false migrate.sh
+    run -1 ./program
+    [[ $output == 'the migration failed'* ]]
+    ln -sf /bin/true migrate.sh
+    run -1 ./program
+    [[ $output == *'held by'* ]]
+    ddblock break --yes --table locks schema
+    ./program
+    ./program
+}
+
 @test "cpp.md: the functions for a list leak nothing, even after an exception" {
     use_own_account
     ddblock table create reports
