@@ -163,6 +163,7 @@ TEST_ON_BOTH_EMULATORS(options_must_fit_the_table)
     ddblock_store *other = NULL;
     const ddblock_key number = ddblock_key_number("1");
     const ddblock_key string = ddblock_key_string("a");
+    const ddblock_key unused = ddblock_key_string("no lock begins with this");
     ddblock_error error = {0};
 
     table_open(&table, *state);
@@ -180,6 +181,7 @@ TEST_ON_BOTH_EMULATORS(options_must_fit_the_table)
     expect_status(ddblock_store_open_dynamodb(&options, &other, &error), DDBLOCK_OK, &error);
     expect_failure(other, NULL, NULL, DDBLOCK_WRONG_SCHEMA);
     expect_failure(other, &string, NULL, DDBLOCK_WRONG_SCHEMA);
+    expect_failure(other, NULL, &string, DDBLOCK_WRONG_SCHEMA);
     ddblock_store_close(other);
 
     options.partition_key = NULL;
@@ -187,6 +189,7 @@ TEST_ON_BOTH_EMULATORS(options_must_fit_the_table)
     expect_status(ddblock_store_open_dynamodb(&options, &other, &error), DDBLOCK_OK, &error);
     expect_failure(other, NULL, NULL, DDBLOCK_WRONG_SCHEMA);
     expect_failure(other, &string, &string, DDBLOCK_WRONG_SCHEMA);
+    expect_failure(other, NULL, &unused, DDBLOCK_WRONG_SCHEMA);
     ddblock_store_close(other);
 
     options.lock_table = "no-such-table";

@@ -63,8 +63,12 @@ static void add_names(struct dynamodb_body *body, const struct dynamodb_table *t
 }
 
 /* Selects the locks to list. A filter saves traffic but not capacity: it "is applied after a Scan
- * finishes but before the results are returned" (DynamoDB guide, "Scanning tables"). */
-static void add_choice(struct dynamodb_body *body, const struct page *page)
+ * finishes but before the results are returned" (DynamoDB guide, "Scanning tables").
+ *
+ * Every item has the table's keys, so the filter lets other items through only if the options
+ * misname a key. read_items then reports that, as it does without a filter. */
+static void add_choice(struct dynamodb_body *body, const struct dynamodb_table *table,
+                       const struct page *page)
 {
     bool has_prefix = page->prefix.type != DDBLOCK_KEY_NONE;
 
@@ -74,7 +78,9 @@ static void add_choice(struct dynamodb_body *body, const struct page *page)
                                           : "#pk = :pk");
         dynamodb_body_value(body, ":pk", (char)page->partition.type, page->partition.value);
     } else if (has_prefix) {
-        dynamodb_body_constant(body, "FilterExpression", "begins_with(#pk, :prefix)");
+        dynamodb_body_constant(
+            body, "FilterExpression", "begins_with(#pk, :prefix) OR attribute_not_exists(#pk)",
+            dynamodb_table_has_sort_key(table) ? " OR attribute_not_exists(#sk)" : "");
     }
     if (has_prefix) {
         dynamodb_body_value(body, ":prefix", (char)page->prefix.type, page->prefix.value);
@@ -104,7 +110,7 @@ ddblock_status dynamodb_page_write(const struct dynamodb_table *table, const str
         !page->basic && dynamodb_table_no_queue(table) == NULL ? QUEUE_ATTRIBUTES : "",
         may_ask_for_strangers(table) ? STRANGER_ATTRIBUTES : "");
     add_names(&body, table);
-    add_choice(&body, page);
+    add_choice(&body, table, page);
     if (page->after != NULL) {
         add_key(&body, "ExclusiveStartKey", table->partition_key, &page->after->partition);
         if (has_sort_key) {

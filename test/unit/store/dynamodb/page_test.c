@@ -90,7 +90,7 @@ TEST_WITH(a_scan, set_up, tear_down)
     f->page.prefix = key_from('S', "jobs/");
     expect_body(f, "{'TableName':'locks','Limit':2,'ConsistentRead':false,"
                    "'ProjectionExpression':'#pk, " LOCK_ATTRIBUTES "',"
-                   "'FilterExpression':'begins_with(#pk, :prefix)',"
+                   "'FilterExpression':'begins_with(#pk, :prefix) OR attribute_not_exists(#pk)',"
                    "'ExpressionAttributeNames':{'#pk':'id'," LOCK_NAMES "},"
                    "'ExpressionAttributeValues':{':prefix':{'S':'jobs/'}}}");
 }
