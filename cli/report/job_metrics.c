@@ -1,8 +1,11 @@
 /* job_metrics.c - the jobs of a store in Prometheus' text format. */
 #include "report/job_metrics.h"
 
+#include <assert.h>
 #include <math.h>
+#include <unistd.h>
 
+#include "base/text.h"
 #include "inspect/job_state.h"
 #include "inspect/names.h"
 #include "output/metrics_text.h"
@@ -49,9 +52,29 @@ static double value_of(enum gauge gauge, const struct listed *lock, int64_t now_
     return values[gauge];
 }
 
+/* Prints labels, which are UTF-8. Prometheus' format has no escapes for control characters, so they
+ * are written as \xNN only for a terminal. */
+static void print_labels(FILE *stream, struct bytes labels, bool for_terminal)
+{
+    while (labels.size > 0) {
+        uint32_t character = 0;
+        size_t size = text_character(labels, &character);
+
+        assert(size > 0);
+        for (size_t i = 0; i < size; i++) {
+            if (for_terminal && !text_is_harmless(character)) {
+                (void)fprintf(stream, "\\x%02X", labels.data[i]);
+            } else {
+                (void)fputc(labels.data[i], stream);
+            }
+        }
+        labels = bytes_from(labels.data + size, labels.size - size);
+    }
+}
+
 /* Prints one sample, unless its value is unknown. Returns false if out of memory. */
-static bool print_sample(FILE *stream, enum gauge gauge, const struct listed *lock,
-                         int64_t now_unix_ms)
+static bool print_sample(FILE *stream, bool for_terminal, enum gauge gauge,
+                         const struct listed *lock, int64_t now_unix_ms)
 {
     double value = value_of(gauge, lock, now_unix_ms);
     struct buffer labels;
@@ -78,8 +101,9 @@ static bool print_sample(FILE *stream, enum gauge gauge, const struct listed *lo
     }
     ok = buffer_ok(&labels);
     if (ok) {
-        (void)fprintf(stream, "%s{%s} %.15g\n", GAUGE_TEXTS[gauge].name, buffer_string(&labels),
-                      value);
+        (void)fprintf(stream, "%s{", GAUGE_TEXTS[gauge].name);
+        print_labels(stream, buffer_bytes(&labels), for_terminal);
+        (void)fprintf(stream, "} %.15g\n", value);
     }
     buffer_finish(&labels);
     return ok;
@@ -87,11 +111,13 @@ static bool print_sample(FILE *stream, enum gauge gauge, const struct listed *lo
 
 bool job_metrics_print(FILE *stream, const struct listing *jobs, int64_t now_unix_ms)
 {
+    bool for_terminal = isatty(fileno(stream)) == 1;
+
     for (enum gauge gauge = STATE; gauge < GAUGES; gauge++) {
         (void)fprintf(stream, "# HELP %s %s\n# TYPE %s gauge\n", GAUGE_TEXTS[gauge].name,
                       GAUGE_TEXTS[gauge].help, GAUGE_TEXTS[gauge].name);
         for (size_t i = 0; i < jobs->count; i++) {
-            if (!print_sample(stream, gauge, &jobs->locks[i], now_unix_ms)) {
+            if (!print_sample(stream, for_terminal, gauge, &jobs->locks[i], now_unix_ms)) {
                 return false;
             }
         }

@@ -97,6 +97,21 @@ json() {
     [[ $output != *$'\033'* ]]
 }
 
+@test "text from the store never controls a terminal, but Prometheus gets it unchanged" {
+    local text=$'a\033]0;x\a\302\233\342\200\256b' command
+    local escaped='a\x1B]0;x\x07\xC2\x9B\xE2\x80\xAEb'
+    ddblock run --every 1h --owner "$text" --sort-key part --sort "$text" "$text" -- true
+    ddblock pause --for 1h --reason "$text" --sort-key part --sort "$text" "$text"
+    for command in list "list --names" "list --json" jobs "jobs --json" "jobs --prometheus"; do
+        run -0 script -qec "$(printf '%q ' "$DDBLOCK") $command $(printf '%q ' "${PLACE[@]}")" /dev/null
+        [[ $output == *']0;x'* ]]
+        [[ $output != *$'\033]'* && $output != *$'\a'* && $output != *$'\302\233'* && $output != *$'\342\200\256'* ]]
+    done
+    [[ $output == *"ddblock_job_overdue{lock=\"$escaped\",sort=\"$escaped\"} 0"* ]]
+    run -0 ddblock jobs --prometheus
+    [[ $output == *"ddblock_job_overdue{lock=\"$text\",sort=\"$text\"} 0"* ]]
+}
+
 @test "list: a long token keeps the columns straight" {
     ddblock raise --above 1700000000 build
     ddblock run x -- true
