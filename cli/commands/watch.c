@@ -16,7 +16,7 @@
 #include "screen/view.h"
 #include "values/duration.h"
 
-/* How often the screen is redrawn, so that the bars of the leases grow. */
+/* How often the screen is redrawn, so that its clock and times keep running. */
 enum { REDRAW_MS = 500 };
 
 /* The display is marked as out of date when the next read is this late. A read is expected after
@@ -187,16 +187,17 @@ static bool draw(const struct watch *watch)
     return true;
 }
 
-/* Stops this process, and restores the terminal for as long as it is stopped. */
-static void stop(struct watch *watch, int signal)
+/* Draws the screen. In the background it stops the process instead, as the terminal would if we had
+ * not blocked SIGTTOU (POSIX, "Terminal Access Control"). Returns false if the terminal cannot be
+ * written, or if no shell is left that could move us to the foreground. */
+static bool draw_or_stop(const struct watch *watch)
 {
-    if (watch->lines) {
-        (void)events_stop_self(signal);
-        return;
+    if (screen_is_in_background()) {
+        screen_leave();
+        return events_stop_self(SIGTTOU);
     }
-    screen_leave();
-    (void)events_stop_self(signal);
     screen_enter();
+    return draw(watch);
 }
 
 /* Handles pending signals and keys. Returns the exit status if watch should end, or -1. */
@@ -209,8 +210,13 @@ static int take_signals_and_keys(struct watch *watch)
         if (signal_ends(signal)) {
             return EXIT_SIGNAL + signal;
         }
+        /* After SIGSTOP and SIGCONT, the shell has changed the terminal's modes. The next drawing
+         * sets them again. */
+        if (signal == SIGTSTP || signal == SIGCONT) {
+            screen_leave();
+        }
         if (signal == SIGTSTP) {
-            stop(watch, signal);
+            (void)events_stop_self(signal);
         }
     }
     while ((key = screen_key()) != SCREEN_NO_KEY) {
@@ -226,16 +232,13 @@ static int show_changes(struct watch *watch)
 {
     int status = -1;
 
-    if (!watch->lines) {
-        screen_enter();
-    }
     while (status < 0) {
         take_snapshot(watch);
         check_silence(watch);
         if (watch->failure.status != DDBLOCK_OK) {
             break;
         }
-        if (watch->lines ? ferror(stdout) != 0 : !draw(watch)) {
+        if (watch->lines ? ferror(stdout) != 0 : !draw_or_stop(watch)) {
             status = EXIT_OUTPUT;
             break;
         }

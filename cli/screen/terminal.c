@@ -22,6 +22,7 @@ static const char leave_sequence[] = "\033[0m\033[?7h\033[?25h\033[?1049l";
 static volatile sig_atomic_t is_taken;
 static bool has_modes;
 static struct termios modes_before;
+static struct termios modes_taken;
 
 bool screen_is_there(void)
 {
@@ -44,7 +45,24 @@ bool screen_has_utf8(void)
     return strcmp(nl_langinfo(CODESET), "UTF-8") == 0;
 }
 
-/* A signal handler may call this, since it uses only write and tcsetattr (signal-safety(7)). */
+bool screen_is_in_background(void)
+{
+    pid_t foreground = tcgetpgrp(STDOUT_FILENO);
+
+    return foreground > 0 && foreground != getpgrp();
+}
+
+/* True if the shell has taken the terminal back and set its own modes, which must then stay. That
+ * happens after SIGSTOP, which gives us no chance to leave the screen first. */
+static bool has_others_modes(void)
+{
+    struct termios modes;
+
+    return screen_is_in_background() && tcgetattr(STDIN_FILENO, &modes) == 0 &&
+           (modes.c_lflag != modes_taken.c_lflag || modes.c_cc[VMIN] != modes_taken.c_cc[VMIN]);
+}
+
+/* A signal handler may call this, since it uses only functions that signal-safety(7) lists. */
 void screen_leave(void)
 {
     if (is_taken == 0) {
@@ -52,7 +70,7 @@ void screen_leave(void)
     }
     is_taken = 0;
     (void)!write(STDOUT_FILENO, leave_sequence, sizeof(leave_sequence) - 1);
-    if (has_modes) {
+    if (has_modes && !has_others_modes()) {
         (void)tcsetattr(STDIN_FILENO, TCSANOW, &modes_before);
     }
 }
@@ -78,19 +96,20 @@ static void catch_faults(void)
 
 void screen_enter(void)
 {
-    struct termios modes;
-
+    if (is_taken != 0) {
+        return;
+    }
     catch_faults();
     has_modes = isatty(STDIN_FILENO) == 1 && tcgetattr(STDIN_FILENO, &modes_before) == 0;
     is_taken = 1;
     if (has_modes) {
-        modes = modes_before;
-        modes.c_lflag &= ~(tcflag_t)(ICANON | ECHO);
+        modes_taken = modes_before;
+        modes_taken.c_lflag &= ~(tcflag_t)(ICANON | ECHO);
         /* Disable ^S, which would block this process and not just freeze the picture. */
-        modes.c_iflag &= ~(tcflag_t)IXON;
-        modes.c_cc[VMIN] = 0;
-        modes.c_cc[VTIME] = 0;
-        (void)tcsetattr(STDIN_FILENO, TCSANOW, &modes);
+        modes_taken.c_iflag &= ~(tcflag_t)IXON;
+        modes_taken.c_cc[VMIN] = 0;
+        modes_taken.c_cc[VTIME] = 0;
+        (void)tcsetattr(STDIN_FILENO, TCSANOW, &modes_taken);
     }
     (void)!write(STDOUT_FILENO, enter_sequence, sizeof(enter_sequence) - 1);
 }

@@ -13,14 +13,17 @@ struct screen_size {
 /* True if standard output is a terminal with a screen, and we are in its foreground. */
 bool screen_is_there(void);
 
+/* True if another process group is in the terminal's foreground. False after a hangup. */
+bool screen_is_in_background(void);
+
 /* True if there is a screen, and NO_COLOR is unset or empty (https://no-color.org). */
 bool screen_has_colour(void);
 
 /* True if the locale's characters are UTF-8. */
 bool screen_has_utf8(void);
 
-/* Switches to the alternate screen, hides the cursor and turns echo off. If the program crashes,
- * the terminal is restored first. */
+/* Switches to the alternate screen, hides the cursor and turns echo off, unless that has been
+ * done. If the program crashes, the terminal is restored first. */
 void screen_enter(void);
 
 /* Restores the terminal, if screen_enter was called. */

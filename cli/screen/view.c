@@ -23,6 +23,9 @@ enum {
      * the heading of the changes, and the last row with the keys. */
     OTHER_ROWS = 5,
     CHANGE_ROWS_MAX = 8,
+
+    /* Longer than the default period, so that the bar of a short lease does not flicker. */
+    BAR_LIFE_MS_MIN = 3000,
 };
 
 enum colour { PLAIN, BOLD, FAINT, GREEN, YELLOW, RED };
@@ -119,15 +122,21 @@ static void title_row(struct picture *picture)
     text_row(picture, old ? RED : BOLD, text);
 }
 
-/* Draws a bar that shows how much of the lease has passed since the last heartbeat was seen.
- * Returns the bar's colour. */
-static enum colour draw_bar(const struct picture *picture, const struct listed *lock, char *target,
-                            size_t size)
+/* True if the last read is so old that the holder's lease may have run out since then. */
+static bool is_bar_old(const struct picture *picture, const struct listed *lock)
+{
+    int64_t ms = duration_to_ms(instant_until(picture->view->answered, picture->now));
+
+    return !lock->stale && ms > lock->info.lease_duration_ms && ms > BAR_LIFE_MS_MIN;
+}
+
+/* Draws a bar that shows how much of the lease has passed in age_ms. Returns the bar's colour. */
+static enum colour draw_bar(const struct picture *picture, const struct listed *lock,
+                            int64_t age_ms, char *target, size_t size)
 {
     const char *full = picture->view->utf8 ? "\u2588" : "#";
     const char *empty = picture->view->utf8 ? "\u2591" : ".";
     int64_t lease_ms = lock->info.lease_duration_ms > 0 ? lock->info.lease_duration_ms : 1;
-    int64_t age_ms = duration_to_ms(instant_until(lock->seen, picture->now));
     int64_t filled = age_ms >= lease_ms ? BAR_COLUMNS : age_ms * BAR_COLUMNS / lease_ms;
     size_t used = 0;
 
@@ -140,7 +149,8 @@ static enum colour draw_bar(const struct picture *picture, const struct listed *
 static void add_heartbeat(const struct picture *picture, struct grid *grid,
                           const struct listed *lock)
 {
-    int64_t age_ms = duration_to_ms(instant_until(lock->seen, picture->now));
+    /* The age ends at the last read, because the holder may have sent heartbeats since then. */
+    int64_t age_ms = duration_to_ms(instant_until(lock->seen, picture->view->answered));
     char bar[4 * BAR_COLUMNS + 1];
     char age[DURATION_TEXT_SIZE];
     char text[sizeof(bar) + sizeof(age)];
@@ -148,10 +158,10 @@ static void add_heartbeat(const struct picture *picture, struct grid *grid,
 
     if (lock->info.kind == DDBLOCK_ITEM_FAIL_CLOSED) {
         grid_add(grid, "sends none");
-    } else if (is_old(picture->view, picture->now)) {
+    } else if (is_old(picture->view, picture->now) || is_bar_old(picture, lock)) {
         grid_add(grid, "unknown");
     } else {
-        colour = draw_bar(picture, lock, bar, sizeof(bar));
+        colour = draw_bar(picture, lock, age_ms, bar, sizeof(bar));
         /* Ages under a second are all shown as "< 1 s", because the number would flicker. */
         (void)snprintf(text, sizeof(text), "%s %*s", bar, AGE_COLUMNS,
                        age_ms < 1000 ? "< 1 s" : duration_short(age, age_ms));

@@ -142,6 +142,43 @@ TEST(what_is_old_is_not_shown_as_current)
     listing_finish(&locks);
 }
 
+/* The lease is 10 s, and the period a minute. */
+TEST(the_bar_shows_only_what_reads_have_seen)
+{
+    static const struct {
+        int64_t seen_ms_ago;
+        int64_t read_ms_ago;
+        int64_t lease_ms;
+        bool stale;
+        const char *cell;
+    } rows[] = {
+        {9000, 9000, 10000, false, "\033[32m....  < 1 s"},
+        {15000, 9000, 10000, false, "\033[33m##..    6 s"},
+        {11000, 11000, 10000, false, "  unknown"},
+        {1100, 1100, 1000, false, "\033[32m....  < 1 s"},
+        {110000, 50000, 10000, true, "\033[1;31m####  1 min"},
+    };
+
+    for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+        struct listing locks = {0};
+        struct view view = {.where = "table",
+                            .colour = true,
+                            .was_read = true,
+                            .answered = ago(rows[i].read_ms_ago),
+                            .current_for_ms = 63000,
+                            .locks = &locks};
+        char *text;
+
+        add(&locks, "held", DDBLOCK_ITEM_FAIL_OPEN, rows[i].seen_ms_ago);
+        locks.locks[0].info.lease_duration_ms = rows[i].lease_ms;
+        locks.locks[0].stale = rows[i].stale;
+        text = draw(&view, 24, 80);
+        assert_contains(text, rows[i].cell);
+        free(text);
+        listing_finish(&locks);
+    }
+}
+
 TEST(colour_is_left_out_where_it_is_not_wanted)
 {
     struct listing locks = {0};
