@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "commands/table.h"
+#include "ddblock_private.h"
 #include "output/escape.h"
 #include "output/exit.h"
 #include "output/message.h"
@@ -71,8 +72,9 @@ static ddblock_key sample_key(ddblock_key_type type)
     return (ddblock_key){.type = DDBLOCK_KEY_NONE};
 }
 
-/* Checks the types of the table's keys. ddblock_table_examine has no option for the expected types,
- * so this reads a lock whose keys have those types, which fails if the table's differ. */
+/* Checks the types of the table's keys. This reads a lock whose keys have the types in the
+ * options, or else are strings. That fails if the table's types differ, even if DescribeTable is
+ * denied. */
 static ddblock_status check_types(const struct location *location, bool *told, ddblock_error *error)
 {
     ddblock_id id = {.partition = sample_key(location->partition.type),
@@ -96,6 +98,7 @@ static int check(const struct location *location)
 {
     char shown[ESCAPED_SIZE];
     ddblock_dynamodb_options dynamodb = location_dynamodb_options(location);
+    struct examination examination = {.given = location_given_types(location)};
     ddblock_error error = {0};
     bool told = false;
     struct topic_log log = {.write = say_profile_warning};
@@ -103,7 +106,7 @@ static int check(const struct location *location)
 
     dynamodb.log = topic_log_write;
     dynamodb.log_user = &log;
-    status = ddblock_table_examine(&dynamodb, print_finding, &told, &error);
+    status = table_examine_for_tool(&dynamodb, examination, print_finding, &told, &error);
     /* If something else is already wrong, the read would only report the same error. */
     if (status == DDBLOCK_OK) {
         status = check_types(location, &told, &error);

@@ -249,6 +249,14 @@ ddblock_id location_id(const struct location *location)
     return id;
 }
 
+struct key_types location_given_types(const struct location *location)
+{
+    return (struct key_types){
+        .partition = (char)(location->partition.has_type ? location->partition.type : 0),
+        .sort = (char)(location->sort.has_type ? location->sort.type : 0),
+    };
+}
+
 ddblock_dynamodb_options location_dynamodb_options(const struct location *location)
 {
     ddblock_dynamodb_options options;

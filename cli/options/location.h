@@ -6,6 +6,7 @@
 #include <stdbool.h>
 
 #include "base/callback.h"
+#include "conventions/examination.h"
 #include "options/parser.h"
 #include "output/escape.h"
 #include "values/key.h"
@@ -100,6 +101,9 @@ ddblock_id location_id(const struct location *location);
 
 /* The options of the table, for the library. */
 ddblock_dynamodb_options location_dynamodb_options(const struct location *location);
+
+/* The types that the user has spelled out in --partition-key and --sort-key. */
+struct key_types location_given_types(const struct location *location);
 
 /* Opens the store for commands that only read: a missing file is an error, and is not created. */
 ddblock_status location_open_existing(const struct location *location, ddblock_store **ret_store,

@@ -3,6 +3,7 @@
 #define VALUES_KEY_H
 
 #include <ddblock/ddblock.h>
+#include <stdbool.h>
 
 #include "conventions/bounds.h"
 #include "wire/base64.h"
@@ -10,6 +11,7 @@
 struct key_spec {
     char name[KEY_NAME_SIZE_MAX + 1];
     ddblock_key_type type;
+    bool has_type; /* the user has spelled out the type */
 };
 
 /* Reads NAME, NAME:S, NAME:N or NAME:B; without a type it is S. A name with a colon in it

@@ -81,7 +81,7 @@ static void examine_with_token(struct world *w, const struct answer *answers,
             fake_http_answer_body(w->http, sent++, answers[i].status, answers[i].body);
         }
     }
-    dynamodb_examine(&w->link, &table, EXAMINE_LOCKS_AND_FENCES, &findings);
+    dynamodb_examine(&w->link, &table, (struct examination){.for_doctor = true}, &findings);
     w->status = findings_end(&findings, &error);
     assert_true(buffer_ok(&w->text));
     assert_lacks(buffer_string(&w->text), "s3cret");
@@ -215,7 +215,56 @@ TEST(a_note_says_what_a_small_table_can_carry)
                 "no limit on writes and 10 reads a second (about 15 waiters):");
     expect_with(DESCRIBE, 200, TABLE(ON_DEMAND PROVISIONED(5, 5) MAXIMUM(-1, -1)), DDBLOCK_OK,
                 "GOOD billing: on demand\n");
+    expect_with(
+        DESCRIBE, 200,
+        TABLE(",\"BillingModeSummary\":{\"BillingMode\":\"PROVISIONED\"}" PROVISIONED(1, 25)),
+        DDBLOCK_OK, "NOTE billing: provisioned, 25 writes");
     expect_with(DESCRIBE, 200, TABLE(PROVISIONED(0, 0)), DDBLOCK_OK, "GOOD billing: on demand\n");
+}
+
+/* These are all the values of MultiRegionConsistency and ReplicaStatus (API reference,
+ * TableDescription and ReplicaDescription), and one that AWS might add. */
+TEST(only_strong_consistency_makes_a_replica_safe)
+{
+    static const char *const modes[] = {"STRONG", "EVENTUAL", "SOMETHING_NEW"};
+    static const char *const states[] = {"CREATING",
+                                         "CREATION_FAILED",
+                                         "UPDATING",
+                                         "DELETING",
+                                         "ACTIVE",
+                                         "REGION_DISABLED",
+                                         "INACCESSIBLE_ENCRYPTION_CREDENTIALS",
+                                         "ARCHIVING",
+                                         "ARCHIVED",
+                                         "REPLICATION_NOT_AUTHORIZED"};
+    char body[512];
+
+    for (size_t mode = 0; mode < ARRAY_SIZE(modes); mode++) {
+        for (size_t i = 0; i < ARRAY_SIZE(states); i++) {
+            (void)snprintf(body, sizeof(body),
+                           TABLE(",\"MultiRegionConsistency\":\"%s\",\"Replicas\":"
+                                 "[{\"RegionName\":\"us-east-1\",\"ReplicaStatus\":\"%s\"}]"),
+                           modes[mode], states[i]);
+            expect_with(DESCRIBE, 200, body, mode == 0 ? DDBLOCK_OK : DDBLOCK_INVALID,
+                        mode == 0 ? "GOOD replicas: us-east-1" : "BAD replicas: a global table");
+        }
+    }
+}
+
+/* These are all the values of GlobalTableStatus (API reference, GlobalTableDescription). */
+TEST(an_old_global_table_is_bad_in_every_state)
+{
+    static const char *const states[] = {"CREATING", "ACTIVE", "DELETING", "UPDATING"};
+    char body[256];
+
+    for (size_t i = 0; i < ARRAY_SIZE(states); i++) {
+        (void)snprintf(
+            body, sizeof(body),
+            "{\"GlobalTableDescription\":{\"GlobalTableStatus\":\"%s\",\"ReplicationGroup\":"
+            "[{\"RegionName\":\"us-east-1\"},{\"RegionName\":\"eu-west-1\"}]}}",
+            states[i]);
+        expect_with(DESCRIBE_GLOBAL, 200, body, DDBLOCK_INVALID, "BAD replicas: a global table");
+    }
 }
 
 /* The version 2017.11.29 shows only there. */
@@ -243,6 +292,7 @@ TEST(a_table_that_cannot_be_used)
         {"INACCESSIBLE_ENCRYPTION_CREDENTIALS", DDBLOCK_DENIED, "cannot be read without its KMS"},
         {"ARCHIVED", DDBLOCK_NO_TABLE,
          "was archived, since its KMS key was missing for seven days"},
+        {"ARCHIVING", DDBLOCK_NO_TABLE, "is being archived"},
         {"DELETING", DDBLOCK_NO_TABLE, "is being deleted"},
         {"REPLICATION_NOT_AUTHORIZED", DDBLOCK_DENIED, "replication has stopped"},
         {"SOMETHING_NEW", DDBLOCK_UNAVAILABLE, "is SOMETHING_NEW, not ACTIVE"},
@@ -281,6 +331,9 @@ TEST(time_to_live)
         "NOTE ttl: it is on for the attribute expires, which ddblock does not write. Never");
     expect_with(DESCRIBE_TTL, 200, TTL("ENABLED", "expiresUnix"), DDBLOCK_OK,
                 "GOOD ttl: it deletes unused locks");
+    expect_with(DESCRIBE_TTL, 200, TTL("ENABLED", "fencingToken"), DDBLOCK_INVALID, "BAD ttl");
+    expect_with(DESCRIBE_TTL, 200, TTL("DISABLING", "fencingToken"), DDBLOCK_OK, "GOOD ttl: off");
+    expect_with(DESCRIBE_TTL, 200, TTL("DISABLED", "fencingToken"), DDBLOCK_OK, "GOOD ttl: off");
     expect_with(DESCRIBE_TTL, 200, "{}", DDBLOCK_OK, "GOOD ttl: off");
     expect_with(DESCRIBE_TTL, 503, "{}", DDBLOCK_UNAVAILABLE, "BAD ttl: cannot be checked");
     expect_with(DESCRIBE_TTL, 400, DENIAL, DDBLOCK_OK,

@@ -1,0 +1,22 @@
+/* examination.h - what the tool adds to the options when it has the library examine a table. */
+#ifndef CONVENTIONS_EXAMINATION_H
+#define CONVENTIONS_EXAMINATION_H
+
+#include <stdbool.h>
+
+/* The types of a table's keys: 'S', 'N', 'B', or 0 if unknown. */
+struct key_types {
+    char partition;
+    char sort; /* ignored if the table has no sort key */
+};
+
+/* A zeroed struct asks for what ddblock_table_examine does. */
+struct examination {
+    struct key_types given; /* the types that the user has spelled out */
+    /* Also report on the permission for fences, and on given types that are not the table's. The
+     * users of "ddblock table check" expect no note for a table that suits their locks, and that
+     * command reports wrong types itself, as an error. */
+    bool for_doctor;
+};
+
+#endif
