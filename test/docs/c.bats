@@ -155,6 +155,28 @@ C
     [ "$(./example 2>&1)" = held ]
 }
 
+@test "the reference's examples of ddblock_client_open and ddblock_lock_ensure work" {
+    cat >example.c <<C
+#include <ddblock/ddblock.h>
+#include <stdio.h>
+#define step(i) (printf("step %d, token %d\n", i, (int)ddblock_lock_fencing_token(lock)), i == 1 ? ddblock_release_start(lock) : (void)0)
+int main(void)
+{
+    ddblock_store *store;
+    ddblock_lock *lock;
+    int count = 3;
+    if (ddblock_store_open_memory(&store, NULL)) return 1;
+    $(block docs/reference/c-lock.md 'ddblock_client_open.store')
+    if (status || ddblock_acquire_named(client, "backup", 0, &lock, NULL)) return 1;
+    $(block docs/reference/c-lock.md 'step.i')
+    return status != DDBLOCK_LOST;
+}
+C
+    compile example
+    run -0 ./example
+    [ "$output" = $'step 0, token 0\nstep 1, token 0' ]
+}
+
 # Each row has the seconds for both kinds of lock, and a statement that sets an option. The first is from waiting.md, and
 # the others are what lock.h says of those options.
 table_of_waits() {
