@@ -32,6 +32,44 @@ const OPTIONS = {
 };
 
 const FIELDS = Object.keys(OPTIONS);
+const NAMES = ["signal", ...FIELDS];
+const JOB_FIELDS = FIELDS.filter(name => OPTIONS[name].job);
+
+/** Reads an option by ordinary property access. Some Proxies throw if they lack a name, which then counts as absent.
+ * @type {(options: any, name: string) => any} */
+function optionOf(options, name)
+{
+    try
+    {
+        return options[name];
+    }
+    catch (error)
+    {
+        if (name in options)
+        {
+            throw error;
+        }
+        return undefined;
+    }
+}
+
+/** Copies these options into a plain object. Unlike a spread, it includes inherited ones, and those that a Proxy supplies.
+ * @type {(options: any, names: string[]) => any} */
+function pick(options, names)
+{
+    const copy = {};
+
+    for (const name of names)
+    {
+        const value = optionOf(options, name);
+
+        if (value !== undefined)
+        {
+            copy[name] = value;
+        }
+    }
+    return copy;
+}
 
 /* In a shorter name, a change of one letter often gives another real word: "date" for "data", or "fail" for "fair". */
 const TYPO_LENGTH_MIN = 5;
@@ -100,20 +138,15 @@ function checkSignal(signal)
  * @returns {any} */
 function checkedOptions(options, { hasLibrary, isGroup = false, failsClosed = false })
 {
-    const checked = {};
-
-    checkNames(options, ["signal", ...FIELDS], "an acquisition");
+    checkNames(options, NAMES, "an acquisition");
     checkSignal(options.signal ?? undefined);
-    for (const [name, { ownClient, off = false, job }] of Object.entries(OPTIONS))
-    {
-        const value = options[name];
+    const checked = pick(options, FIELDS);
 
-        if (value === undefined)
-        {
-            continue;
-        }
+    for (const [name, value] of Object.entries(checked))
+    {
+        const { ownClient, off = false, job } = OPTIONS[name];
+
         checkOption(name, value);
-        checked[name] = value;
         if (value === off)
         {
             continue;
@@ -140,7 +173,7 @@ function checkedOptions(options, { hasLibrary, isGroup = false, failsClosed = fa
 
 function isJob(options)
 {
-    return Object.entries(OPTIONS).some(([name, { job }]) => job && options[name]);
+    return JOB_FIELDS.some(name => optionOf(options, name));
 }
 
-module.exports = { FIELDS, KINDS: { duration, flag }, checkNames, checkOption, checkedOptions, isJob };
+module.exports = { FIELDS, KINDS: { duration, flag }, checkNames, checkOption, checkedOptions, isJob, pick };

@@ -2,7 +2,7 @@
 "use strict";
 
 const { errorOf, needsLibrary } = require("./errors.js");
-const { KINDS, checkNames, checkOption } = require("./options.js");
+const { KINDS, checkNames, checkOption, pick } = require("./options.js");
 
 const keyType = { must: "\"S\", \"N\" or \"B\"", isValid: value => ["S", "N", "B"].includes(value) };
 
@@ -37,7 +37,7 @@ async function createTable(library, config, options)
     }
     /* The value of a ddblock_key_type is the character code of its letter. */
     await library.createTable({
-        ...options,
+        ...pick(options, FIELDS),
         partitionType: options.partitionType?.charCodeAt(0),
         sortType: config.sortKey && (options.sortType ?? "S").charCodeAt(0)
     });

@@ -2,17 +2,20 @@
 "use strict";
 
 const assert = require("assert");
+const { randomUUID } = require("crypto");
+const test = require("node:test");
 const { inherits } = require("util");
 
 const support = require("./support.js");
 const { LEASE_MS, acquire, release, testBesideOriginal, testEachWay } = require("./twins.js");
 
 /* Each of these returns an object that has the options, but no enumerable property of its own.
- * dynamodb-lock-client's validator needs the setters. */
+ * dynamodb-lock-client's validator needs the setters, and the Proxy's prototype. */
 const DISGUISES = {
     "inherited options": options => Object.create(options),
     "getters": options => Object.create(Object.defineProperties({},
-        Object.fromEntries(Object.entries(options).map(([name, value]) => [name, { get: () => value, set() {} }]))))
+        Object.fromEntries(Object.entries(options).map(([name, value]) => [name, { get: () => value, set() {} }])))),
+    "a Proxy's options": options => new Proxy(Object.create(options), { has: () => false })
 };
 
 /* Returns what new Lock needs to release the lock "a". */
@@ -72,6 +75,40 @@ for (const [name, disguise] of Object.entries(DISGUISES))
         assert.deepStrictEqual([await release(lock), await way.isHeld("a")], [undefined, false]);
     });
 }
+
+for (const [name, disguise] of Object.entries(DISGUISES))
+{
+    test(`${name} count for createTable and for an acquisition`, async () =>
+    {
+        const { FailOpen } = require(support.PACKAGE);
+        const client = new FailOpen({ dynamodb: support.place(), lockTable: randomUUID(), partitionKey: "id", leaseDurationMs: LEASE_MS });
+
+        await client.createTable();
+        await client.createTable(disguise({ ifNotExists: true }));
+        await client.withLock("a", disguise({ onceSlot: 1 }), () => {});
+        await assert.rejects(client.acquireLock("a", disguise({ onceSlot: 1 })), { code: "AlreadyDone" });
+    });
+}
+
+/** Returns a Proxy that throws if it lacks a name.
+ * @param {object} options @param {string} unset more names that it has */
+function strict(options, unset)
+{
+    return new Proxy({ ...Object.fromEntries(unset.split(" ").map(name => [name, undefined])), ...options },
+        { get: (target, name) => (name in target ? target[name] : assert.fail(`${String(name)} is unknown`)) });
+}
+
+testEachWay("a Proxy that throws on unknown names needs only those that it always needed", async way =>
+{
+    const first = await way.failOpen().acquireLock("a",
+        strict({}, "signal waitMs takeOverWaitMs limit data exclusive fair oncePerMs onceSlot atMostOnce everyMs again"));
+    const lock = new way.ddblock.Lock(strict(handOver(way, first, { leaseDurationMs: LEASE_MS }),
+        "type heartbeatPeriodMs sortKey trustLocalTime"));
+
+    assert.deepStrictEqual([lock._config.partitionID, lock.fence().ConditionCheck.Key], ["a", { id: "a" }]);
+    await lock.release();
+    await assert.rejects(way.failOpen().acquireLock("a", { get waitMs() { throw new Error("no budget"); } }), /no budget/);
+});
 
 testBesideOriginal("new Lock with the type FailOpen keeps the item and its token, even without a lease", async way =>
 {
