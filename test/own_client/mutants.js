@@ -8,7 +8,7 @@ const MUTANTS = [
     {
         name: "a takeover keeps the token",
         breaks: PROMISES.tokensRise,
-        file: "own-client/own-client.js",
+        file: "own-client/waiter.js",
         from: "? 1 : item.fencingToken + 1",
         to: "? 1 : item.fencingToken"
     },
@@ -99,7 +99,7 @@ const MUTANTS = [
     {
         name: "any failure counts as a refusal",
         breaks: PROMISES.busyIsTrue,
-        file: "own-client/own-client.js",
+        file: "own-client/waiter.js",
         from: "if (!isRefused(error))",
         to: "if (false)"
     },
@@ -113,9 +113,9 @@ const MUTANTS = [
     {
         name: "an aborted pause never calls back",
         breaks: PROMISES.callsEnd,
-        file: "own-client/own-client.js",
-        from: "!this.#acquired && isPausing",
-        to: "false"
+        file: "own-client/waiter.js",
+        from: "this.#isCancelled = true;",
+        to: "this.#isCancelled = this.#isSending = true; this.#stopPause();"
     },
     {
         name: "the polling outlives the wait",

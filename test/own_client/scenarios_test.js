@@ -9,6 +9,7 @@ const { loadPackage } = require("./package.js");
 
 const LEASE_MS = 6000;
 const PERIOD_MS = 2000;
+const THROWN = { message: "the SDK client is closed" };
 const TOLERANT = { errorOnHeartbeatFailure: false };
 
 const host = { clock: new Clock(), random: () => 0.5 };
@@ -31,7 +32,7 @@ class Scenario
             get: ({ Key }, done) => done(null, Key.id === "busy" ? { Item: { fencingToken: 1, leaseDurationMs: 600000 } } : {}),
             put: (request, done) =>
             {
-                assert(!this.isClosed);
+                assert(!this.isClosed, THROWN.message);
                 this.puts.push(request);
                 this.clock.setTimeout(() => done(this.failure), this.replyMs);
             },
@@ -305,3 +306,69 @@ test("a fail-closed wait ends with the error of an attempt that is not its last"
     assert.deepStrictEqual(await waitForBusy({ waitMs: 1000 }, 400, { laterPuts: THROTTLED }),
         { times: [0, 400], code: THROTTLED.code, endMs: 400 });
 });
+
+test("a fail-closed lock from new Lock is held, and ensure sends nothing", async () =>
+{
+    const dynamodb = { get: assert.fail, put: assert.fail, delete: (_, done) => done() };
+    const lock = new Lock({ dynamodb, lockTable: "locks", partitionKey: "id", partitionID: "a", guid: Buffer.alloc(64), type: FailClosed });
+
+    await lock.ensure(1000);
+    assert.deepStrictEqual([lock.held, lock.remainingMs, lock.signal.aborted], [true, Infinity, false]);
+    await lock.release();
+    assert.deepStrictEqual([lock.held, lock.remainingMs], [false, 0]);
+});
+
+/* Each of these makes the client's put throw at another point. */
+const THROWS = {
+    async "in acquireLock"(s)
+    {
+        s.isClosed = true;
+        assert.throws(() => s.client.acquireLock("a", () => assert.fail("the exception replaces the callback")), THROWN);
+    },
+    async "in a takeover"(s)
+    {
+        s.isClosed = true;
+        s.client.acquireLock("busy", () => {});
+        await assert.rejects(s.clock.pass(600000), THROWN);
+    },
+    async "in a heartbeat"(s)
+    {
+        await s.acquire();
+        s.isClosed = true;
+        await assert.rejects(s.clock.pass(PERIOD_MS), THROWN);
+    },
+    async "in the release of a cancelled wait"(s)
+    {
+        const stop = new AbortController();
+
+        s.client.acquireLock("a", { signal: stop.signal }, () => {});
+        stop.abort();
+        s.isClosed = true;
+        await assert.rejects(s.clock.pass(s.replyMs), THROWN);
+    },
+    async "in a release that is repeated after a conflict"(s)
+    {
+        const lock = await s.acquire();
+
+        s.failure = { code: "TransactionConflictException", statusCode: 400 };
+        lock.release(() => {});
+        s.isClosed = true;
+        await assert.rejects(s.clock.pass(PERIOD_MS), THROWN);
+    },
+    async "in close() itself"(s)
+    {
+        await s.acquire();
+        s.isClosed = true;
+    }
+};
+
+for (const [when, provoke] of Object.entries(THROWS))
+{
+    test(`close() resolves if the client has thrown ${when}`, async () =>
+    {
+        const s = new Scenario();
+
+        await provoke(s);
+        assert.strictEqual(await Promise.race([s.client.close(), s.clock.pass(LEASE_MS).then(() => "pending")]), undefined);
+    });
+}

@@ -12,7 +12,8 @@ const { ROOT } = require("../support/tool.js");
 const PRELUDE = `
     const { mock } = require("node:test");
     const succeed = (_, done) => Promise.resolve().then(() => done(null, {}));
-    const open = (methods, options) => new (require(${JSON.stringify(path.join(ROOT, "bindings", "node"))}).FailOpen)({
+    const load = () => require(${JSON.stringify(path.join(ROOT, "bindings", "node"))});
+    const open = (methods, options) => new (load().FailOpen)({
         dynamodb: { get: succeed, put: succeed, delete: succeed, ...methods },
         lockTable: "locks", partitionKey: "id", leaseDurationMs: 10000, ...options
     });
@@ -65,6 +66,26 @@ for (const [when, first] of [["before", ""], ["after", "open();"]])
         jump(60000);
         await lock.release();
         console.log(put.mock.callCount());`, "3\n"));
+}
+
+for (const [acquirePeriodMs, stepMs] of [[20000, 250], [20000, 10000], [500, 125]])
+{
+    test(`mock timers in steps of ${stepMs} ms end a fail-closed wait with a period of ${acquirePeriodMs} ms on time`, () => assertPrints(`
+        const put = (_, done) => Promise.resolve().then(() => done({ code: "ConditionalCheckFailedException" }));
+        const dynamodb = { get: (_, done) => done(null, { Item: {} }), put, delete: succeed };
+        const client = new (load().FailClosed)({ dynamodb, lockTable: "locks", partitionKey: "id", acquirePeriodMs: ${acquirePeriodMs} });
+        const { setImmediate } = globalThis;
+        let code;
+
+        mock.timers.enable();
+        client.acquireLock("a", { waitMs: 10000 }, error => { code = error.code; });
+        await new Promise(setImmediate);
+        for (let ms = 0; ms < 10000; ms += ${stepMs})
+        {
+            mock.timers.tick(${stepMs});
+            await new Promise(setImmediate);
+        }
+        console.log(code);`, "FailedToAcquireLock\n"));
 }
 
 test("fake timers that stand still for longer than the lease lose no lock", () => assertPrints(`

@@ -1,0 +1,42 @@
+/* request.js - sends one of a lock's requests through the program's own client. */
+"use strict";
+
+const { sendThroughConflicts } = require("./conflicts.js");
+
+/** Sends a request, and repeats it after conflicts.
+ * @param {(answered: (error: any, data?: any) => void) => void} call Makes one try. It must build a new request each time,
+ * since that may contain the time.
+ * @param {(error: any, data: any, sentMs: number) => void} done Gets the answer to the last try, and when that was sent.
+ * @param {{ limitMs?: number, isWanted?: () => boolean, threw?: (error: any) => void }} options threw is called if the client
+ * throws instead of answering, and the exception then goes on. The others are those of sendThroughConflicts. */
+function sendRequest(call, done, { limitMs, isWanted, threw })
+{
+    let sentMs;
+
+    function tryOnce(answered)
+    {
+        let isAnswered = false; /* A mock may answer at once, so an exception can also come from the program's callback. */
+
+        sentMs = performance.now();
+        try
+        {
+            call((error, data) =>
+            {
+                isAnswered = true;
+                answered(error, data);
+            });
+        }
+        catch (error)
+        {
+            if (!isAnswered)
+            {
+                threw?.(error);
+            }
+            throw error;
+        }
+    }
+
+    sendThroughConflicts(tryOnce, (error, data) => done(error, data, sentMs), { limitMs, isWanted });
+}
+
+module.exports = { sendRequest };
