@@ -75,6 +75,29 @@ static struct machine_params choose_wait(struct process *process)
     return params;
 }
 
+/* Gives most acquisitions of some worlds a hard timeout, from less than a round trip to several
+ * leases. The library refuses one for a run that happens at most once. */
+static void choose_hard_timeout(struct process *process, struct machine_params *params)
+{
+    struct rng *rng = &process->rng;
+    int64_t most_ns;
+
+    if (!process->world->has_hard_timeouts || process->all || params->run.at_most_once ||
+        rng_chance(rng, 300)) {
+        return;
+    }
+    most_ns = rng_chance(rng, 300) ? 100 * MS_NS : 4 * lease_ns(process);
+    params->hard_timeout = hard_timeout_from(clock_at(&process->clock, process->world->now_ns),
+                                             (struct duration){rng_between(rng, MS_NS, most_ns)});
+    if (!params->by_time) {
+        params->by_time = true;
+        params->timeout = DURATION_FOREVER;
+    }
+    if (params->take_over_wait.ns == 0) {
+        params->take_over_wait = DURATION_FOREVER;
+    }
+}
+
 /* When the program does something with the lock that it holds: at the end, or before. */
 static void plan_holding(struct process *process, size_t number)
 {
@@ -190,6 +213,7 @@ static void acquire(struct process *process, size_t number)
                  rng_between(&process->rng, 0, lease_ns(process)));
         return;
     }
+    choose_hard_timeout(process, &params);
     process->is_run[number] = once_is_wanted(&params.run);
     process->workers[number].state = WORKER_WAITING;
     if (!process->all && rng_chance(&process->rng, 120)) {

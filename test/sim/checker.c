@@ -9,6 +9,7 @@ void checker_init(struct checker *checker)
     *checker = (struct checker){0};
     for (int i = 0; i < ACTORS_MAX; i++) {
         checker->disturbed_until_ns[i] = -1;
+        checker->stopped_until_ns[i] = INT64_MIN;
     }
 }
 
@@ -56,6 +57,8 @@ static void begin(struct checker *checker, const struct history_event *event)
         .fair = event->fair,
         .walls_differ = event->walls_differ,
         .by_wall_clocks = event->by_wall_clocks,
+        .hard_timeout_ns = event->hard_timeout_ns,
+        .take_overs_end_ns = event->take_overs_end_ns,
         .heard_ns = -1,
         .stalled_ns = -1,
         .first_sent_ns = -1,
@@ -78,9 +81,20 @@ static void disturb(struct checker *checker, uint32_t actor, int64_t until_ns)
     }
 }
 
+static void stop(struct checker *checker, uint32_t actor, int64_t until_ns)
+{
+    disturb(checker, actor, until_ns);
+    if (checker->stopped_until_ns[actor] < until_ns) {
+        checker->stopped_until_ns[actor] = until_ns;
+    }
+}
+
 static void suffer(struct checker *checker, const struct history_event *event)
 {
     disturb(checker, event->actor, event->until_ns);
+    if (event->fault == FAULT_ENTROPY) {
+        stop(checker, event->actor, event->until_ns);
+    }
     if (event->fault == FAULT_DOUBLED && event->acquisition != 0) {
         checker_acquisition(checker, event->acquisition)->doubled = true;
     }
@@ -278,6 +292,7 @@ bool checker_feed(struct checker *checker, const struct history_event *event)
         begin(checker, event);
         break;
     case HISTORY_SENT:
+        check_request_on_time(checker, event);
         note_sent(checker, event);
         break;
     case HISTORY_WRITE:
@@ -301,6 +316,10 @@ bool checker_feed(struct checker *checker, const struct history_event *event)
             pass_over(checker);
         }
         break;
+    case HISTORY_EARLY_RESULT:
+        check_result_on_time(checker, event);
+        check_busy(checker, event);
+        break;
     case HISTORY_TOUCH:
         hear(checker, event);
         break;
@@ -316,7 +335,7 @@ bool checker_feed(struct checker *checker, const struct history_event *event)
         break;
     case HISTORY_ASLEEP:
     case HISTORY_AWAKE:
-        disturb(checker, event->actor, event->at_ns);
+        stop(checker, event->actor, event->at_ns);
         checker->asleep[event->actor] = event->kind == HISTORY_ASLEEP;
         break;
     case HISTORY_DEATH:

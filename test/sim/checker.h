@@ -83,6 +83,10 @@ struct acquisition {
     bool last_request_failed;   /* before it began to clean up */
     enum write_kind last_write; /* the kind of that request */
     bool cleans_up;             /* it has sent a RELEASE or a LEAVE */
+
+    int64_t hard_timeout_ns; /* this and the next are as in struct history_event */
+    int64_t take_overs_end_ns;
+    bool has_result; /* with a hard timeout: its program has got the lock or a failure */
 };
 
 /* A guid that was sent, and how long its sender may believe by it, counted from the first time. */
@@ -118,7 +122,7 @@ struct item {
 };
 
 struct violation {
-    int promise; /* 1 … 15; 0: none is broken */
+    int promise; /* 1 … 16; 0: none is broken */
     int64_t at_ns;
     uint32_t acquisition;
     const char *what;
@@ -134,6 +138,7 @@ struct checker {
     size_t sent_capacity;
     struct item items[ITEMS_MAX];
     int64_t disturbed_until_ns[ACTORS_MAX];
+    int64_t stopped_until_ns[ACTORS_MAX]; /* until when its loop could not run at all */
     bool asleep[ACTORS_MAX];
     uint32_t lives[ACTORS_MAX];                      /* how often each has died */
     struct observed observed[ACTORS_MAX][ITEMS_MAX]; /* of the last acquisition of each that was not

@@ -214,6 +214,10 @@ static void check_given_up(struct checker *checker, const struct history_event *
 void check_notice(struct checker *checker, const struct history_event *event)
 {
     check_once(checker, event);
+    if (event->notice == NOTICE_ACQUIRED ||
+        (event->notice == NOTICE_NOT_ACQUIRED && !event->is_silent)) {
+        check_result_on_time(checker, event);
+    }
     switch (event->notice) {
     case NOTICE_ACQUIRED:
         check_acquired(checker, event);

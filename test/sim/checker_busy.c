@@ -66,12 +66,16 @@ static bool slept_too_long(const struct checker *checker, const struct acquisiti
            now_ns - acquisition->last_answer_ns > most_ns + 1000;
 }
 
-/* True if an earlier acquisition of the same client is not over yet. */
+/* True if an earlier acquisition of the same client is not over yet. With a hard timeout, a later
+ * one may have gone ahead too. */
 static bool may_be_queued(const struct checker *checker, const struct acquisition *own)
 {
-    for (const struct acquisition *other = checker->acquisitions; other != own; other++) {
-        if (other->in_wait_list && other->actor == own->actor && other->life == own->life &&
-            !other->answered && !other->exported) {
+    const struct acquisition *end =
+        own->hard_timeout_ns > 0 ? checker->acquisitions + checker->count : own;
+
+    for (const struct acquisition *other = checker->acquisitions; other != end; other++) {
+        if (other != own && other->in_wait_list && other->actor == own->actor &&
+            other->life == own->life && !other->answered && !other->exported) {
             return true;
         }
     }

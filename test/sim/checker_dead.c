@@ -58,7 +58,7 @@ void check_dead(struct checker *checker, const struct history_event *event)
             continue;
         }
         if (checker->calm && event->status == DDBLOCK_NOT_ACQUIRED &&
-            checker_wants(acquisition, i) &&
+            checker_wants(acquisition, i) && checker_may_take_over(acquisition, event->at_ns) &&
             has_known_dead(checker, acquisition, i, event->at_ns)) {
             checker_broken(
                 checker, event, 5,

@@ -57,6 +57,13 @@ void checker_note_busy(struct checker *checker, const struct history_event *answ
 void check_busy(struct checker *checker, const struct history_event *event);
 void check_looked(struct checker *checker, const struct history_event *event);
 
+/* checker_on_time.c */
+void check_result_on_time(struct checker *checker, const struct history_event *event);
+void check_request_on_time(struct checker *checker, const struct history_event *event);
+
+/* False if a take-over at that time would not fit into the acquisition's hard timeout. */
+bool checker_may_take_over(const struct acquisition *acquisition, int64_t at_ns);
+
 /* checker_dead.c */
 void check_look(struct checker *checker, const struct history_event *event);
 void check_dead(struct checker *checker, const struct history_event *event);

@@ -18,8 +18,11 @@ static bool is_in_the_way(const struct acquisition *acquisition, int64_t at_ns)
 {
     bool over = acquisition->overwritten || acquisition->confirmed_ns <= at_ns ||
                 (acquisition->waiting && acquisition->settle_ns > 0);
+    /* It may be passed by a newer one that has the time for a take-over. */
+    bool may_be_passed = acquisition->hard_timeout_ns > 0 && acquisition->first_sent_ns < 0;
 
-    return may_be_in_the_way(acquisition, at_ns) && !(acquisition->applied && over);
+    return may_be_in_the_way(acquisition, at_ns) && !(acquisition->applied && over) &&
+           !may_be_passed;
 }
 
 /* Whether one of those ahead of it is. */

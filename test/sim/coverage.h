@@ -37,6 +37,7 @@
     X(DOUBTS_RELEASE, "doubts while releasing")                                                    \
     X(WAIT_LISTED, "acquisitions that queued behind another one of their client")                  \
     X(TURNS, "… whose turn came")                                                                  \
+    X(EARLY_RESULTS, "failures reported at the hard timeout, before their clean-up")               \
     X(SETTLED, "take-overs reported after settling")                                               \
     X(UNSETTLED, "… released or lost before that")                                                 \
     X(WITHHELD, "heartbeats withheld by max_hold or the watchdog")                                 \

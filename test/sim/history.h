@@ -30,6 +30,9 @@ enum history_kind {
     HISTORY_CHECK,   /* time has passed */
     HISTORY_QUIET,   /* every program is done, and no ghost can come any more */
     HISTORY_NOTE,    /* a program of a fleet does something; only for people */
+    /* The program gets a failure at its hard timeout. A NOTICE with the status CANCELLED marks the
+     * end of the clean-up. */
+    HISTORY_EARLY_RESULT,
     HISTORY_KINDS,
 };
 
@@ -82,7 +85,17 @@ struct history_event {
     uint32_t limit;      /* how many may hold it at once; 0: as 1 */
     struct once_run run; /* what it is for */
     bool fair;
-    bool walls_differ; /* its wall clock may differ from that of others */
+    bool walls_differ;         /* its wall clock may differ from that of others */
+    int64_t hard_timeout_ns;   /* when it ends; 0: there is none */
+    int64_t take_overs_end_ns; /* after this, a take-over and its settle time do not fit into it */
+
+    /* SENT */
+    int64_t asked_ns; /* when the machine made the request */
+    int64_t reply_ns; /* for how long after that it waits for the reply */
+    bool is_counted;  /* the metric locks_sweeping is above 0 */
+
+    bool warned;    /* EARLY_RESULT: the error says that a fail-closed lock may stay held */
+    bool is_silent; /* NOTICE: the program does not get it, since it had an EARLY_RESULT */
 
     int64_t number;                      /* SENT: the queue number of a JOIN */
     const struct queue_numbers *waiters; /* WRITE, QUEUE: the new value; NULL: none */

@@ -26,6 +26,7 @@ static const char *promise_text(int promise)
         "promise 13, busy means busy, is broken",
         "promise 14, a wait looks at the lock, is broken",
         "promise 15, the guid is the stored one, is broken",
+        "promise 16, the hard timeout holds, is broken",
     };
 
     return texts[promise];

@@ -39,7 +39,8 @@ static struct call *free_call(struct sim_store *store)
     return NULL;
 }
 
-static void tell_sent(struct process *process, const struct message *message)
+static void tell_sent(struct process *process, const struct sim_lock *lock,
+                      const struct message *message)
 {
     bool fresh = message->write == WRITE_ACQUIRE || message->write == WRITE_TAKE_OVER ||
                  message->write == WRITE_RENEW;
@@ -55,6 +56,9 @@ static void tell_sent(struct process *process, const struct message *message)
                                    .number = message->request.waiters.numbers[0],
                                    .good_until_ns = message->good_until_ns,
                                    .over_at_ns = message->over_at_ns,
+                                   .asked_ns = lock->asked_ns,
+                                   .reply_ns = message->give_up_ns - lock->asked_ns,
+                                   .is_counted = process->engine.loop.metrics.locks_sweeping > 0,
                                });
 }
 
@@ -94,7 +98,7 @@ static void submit(struct backend *base, const struct submission *submission)
     lock->item = message.item;
     lock->fresh = submission->request->fresh;
     if (lock != &nobody) {
-        tell_sent(process, &message);
+        tell_sent(process, lock, &message);
     }
     agenda_add(&world->agenda, message.give_up_ns, AGENDA_TIMEOUT, process->actor, message.serial);
     network_send(world, &message);

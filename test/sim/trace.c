@@ -134,6 +134,9 @@ static void print_what(FILE *file, const struct history_event *event)
                       event->closed ? ", fail-closed"
                       : event->fair ? ", fair"
                                     : "");
+        if (event->hard_timeout_ns > 0) {
+            print_until(file, ", with a hard timeout", event->hard_timeout_ns);
+        }
         break;
     case HISTORY_CANCEL:
         (void)fprintf(file, "gives up");
@@ -169,6 +172,9 @@ static void print_what(FILE *file, const struct history_event *event)
         break;
     case HISTORY_NOTICE:
         print_notice(file, event);
+        break;
+    case HISTORY_EARLY_RESULT:
+        (void)fprintf(file, "told at its hard timeout: %s", ddblock_status_name(event->status));
         break;
     case HISTORY_BELIEF:
         print_until(file, "believes", event->until_ns);

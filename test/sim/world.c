@@ -56,6 +56,9 @@ uint32_t world_acquisition(struct world *world)
 
 enum { FORGET_LEASES = 12 };
 
+/* One seed in so many has acquisitions with a hard timeout. */
+enum { HARD_TIMEOUT_SEEDS = 4 };
+
 /* The kind of world. */
 static void choose(struct world *world)
 {
@@ -155,6 +158,7 @@ static void begin(struct world *world, const struct world_options *options)
     choose(world);
     choose_run(world);
     choose_limit(world);
+    world->has_hard_timeouts = options->seed % HARD_TIMEOUT_SEEDS == HARD_TIMEOUT_SEEDS - 1;
     schedule(world);
     for (uint32_t i = 0; i < world->process_count; i++) {
         process_init(&world->processes[i], world, i, rng_stream(options->seed, SALT_PROCESSES + i));

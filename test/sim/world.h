@@ -37,8 +37,9 @@ struct world {
     struct network network;
     struct table tables[TABLES]; /* one for each that may hold the lock at once */
     uint32_t item_count;
-    bool together; /* they are different locks, and programs need all at once */
-    bool fair;     /* most processes wait in the queue */
+    bool together;          /* they are different locks, and programs need all at once */
+    bool fair;              /* most processes wait in the queue */
+    bool has_hard_timeouts; /* most acquisitions have one */
     struct process processes[PROCESSES_MAX]; /* actors 0 … */
     uint32_t process_count;
     struct npm_peer peers[PEERS_MAX]; /* the actors after them */

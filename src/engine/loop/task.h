@@ -53,7 +53,8 @@ struct task {
     /* The holder's data, for the requests that write them. They must not change until the reply. */
     struct item_data *data;
     const struct job_log *job; /* the outcomes that a job's run writes; NULL: not a job's run */
-    uint8_t limit;             /* how many of the lock's slots the task may choose from */
+    bool has_hard_timeout;
+    uint8_t limit; /* how many of the lock's slots the task may choose from */
 
     uint32_t retry_cost; /* what its last failure took from the retry quota */
     struct heap_entry timer;

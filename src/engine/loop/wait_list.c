@@ -149,20 +149,36 @@ struct task *wait_lists_first(struct wait_lists *lists, const struct task *task)
     return list != NULL ? list->first : NULL;
 }
 
-void wait_list_advance_last(struct task *task)
+static void unlink_task(struct wait_list *list, const struct task *task)
+{
+    if (list->first == task) {
+        list->first = task->after;
+    } else {
+        task->before->after = task->after;
+    }
+    if (task->after != NULL) {
+        task->after->before = task->before;
+    } else {
+        list->last = task->before;
+    }
+}
+
+void wait_list_advance_newest(struct task *task)
 {
     struct wait_list *list = task->wait_list;
-    struct task *last = list->last;
+    struct task *newest = task->after;
 
-    if (list->first != task || last == task || last == task->after) {
+    while (newest != NULL && newest->has_hard_timeout && newest->after != NULL) {
+        newest = newest->after;
+    }
+    if (list->first != task || newest == task->after) {
         return;
     }
-    list->last = last->before;
-    list->last->after = NULL;
-    last->before = task;
-    last->after = task->after;
-    task->after->before = last;
-    task->after = last;
+    unlink_task(list, newest);
+    newest->before = task;
+    newest->after = task->after;
+    task->after->before = newest;
+    task->after = newest;
 }
 
 void wait_list_note_held(struct wait_list *list, struct instant now)
@@ -197,16 +213,7 @@ struct task *wait_lists_leave(struct wait_lists *lists, struct task *task)
         return NULL;
     }
     was_first = list->first == task;
-    if (was_first) {
-        list->first = after;
-    } else {
-        task->before->after = after;
-    }
-    if (after != NULL) {
-        after->before = task->before;
-    } else {
-        list->last = task->before;
-    }
+    unlink_task(list, task);
     task->wait_list = NULL;
     task->before = NULL;
     task->after = NULL;

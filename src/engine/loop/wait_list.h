@@ -32,8 +32,9 @@ struct task *wait_lists_join(struct wait_lists *lists, struct task *task);
  * empty. */
 struct task *wait_lists_first(struct wait_lists *lists, const struct task *task);
 
-/* If the task is first in its list, moves the last task of that list to the second place. */
-void wait_list_advance_last(struct task *task);
+/* If the task is first in its list, moves the newest task of that list to the second place. Only
+ * tasks with a hard timeout are passed, so the first one without counts as the newest. */
+void wait_list_advance_newest(struct task *task);
 
 /* A list remembers when one of its tasks last held the lock. Before any has, that is long ago. */
 void wait_list_note_held(struct wait_list *list, struct instant now);

@@ -87,6 +87,19 @@ static ddblock_status acquire_as_tool(const struct command *command, ddblock_cli
     return status;
 }
 
+/* After a failure with a hard timeout, the program either exits at once, or lives on until any
+ * clean-up must be over. */
+static void outlive_clean_up(struct host *host, ddblock_store *store)
+{
+    ddblock_metrics metrics = {0};
+
+    if (rng_chance(&host->rng, 500)) {
+        host_sleep(host, FLEET_CLEAN_UP_MS);
+        (void)ddblock_store_metrics(store, &metrics);
+        judge_cleaned_up(host, &metrics);
+    }
+}
+
 static void run(struct host *host, ddblock_store *store)
 {
     const struct command *command = &host->command;
@@ -107,6 +120,8 @@ static void run(struct host *host, ddblock_store *store)
     judge_answer(host, status);
     if (status == DDBLOCK_OK) {
         work(host, locks);
+    } else if (command->has_failed) {
+        outlive_clean_up(host, store);
     }
     ddblock_client_close(client);
 }
@@ -230,7 +245,11 @@ static void execute(struct host *host)
               options->fair ? ", fair" : "",
               options->once_slot + options->once_per_ms > 0 ? ", a job" : "",
               options->wait_ms != DDBLOCK_FOREVER ? options->wait_ms : -1, command->hold_ms);
+    if (options->hard_timeout_ms != DDBLOCK_FOREVER) {
+        host_note(host, "has a hard timeout of %" PRId64 " ms", options->hard_timeout_ms);
+    }
     kinds[command->kind].function(host, store);
+    command->closing_ns = host->fleet->world->now_ns;
     ddblock_store_close(store);
     judge_end(host);
     *command = (struct command){0};
@@ -287,6 +306,22 @@ static void choose(struct host *host, enum command_kind kind)
     }
 }
 
+/* Some of these programs also have a slow source of credentials. */
+static void choose_hard_timeout(struct host *host)
+{
+    struct command *command = &host->command;
+    struct rng *rng = &host->rng;
+
+    if (command->kind != COMMAND_RUN || !rng_chance(rng, host->fleet->hard_timeouts)) {
+        return;
+    }
+    command->options.hard_timeout_ms = rng_between(rng, 1, rng_chance(rng, 500) ? 300 : 12000);
+    command->options.take_over_wait_ms = DDBLOCK_AUTO;
+    if (!host->fleet->faultless && rng_chance(rng, 200)) {
+        command->credentials_ns = host->fleet->world->now_ns + rng_between(rng, 1, 1000) * MS_NS;
+    }
+}
+
 void *commands_run_many(void *user)
 {
     struct host *host = user;
@@ -294,6 +329,7 @@ void *commands_run_many(void *user)
     host_sleep(host, rng_between(&host->rng, 0, 1000));
     while (host->fleet->open) {
         choose(host, choose_kind(host));
+        choose_hard_timeout(host);
         execute(host);
         host_sleep(host, rng_between(&host->rng, 0, 1000));
     }

@@ -9,8 +9,8 @@ enum { SALT_HOSTS = 50, SALT_THREADS = 70 };
 /* The bound on progress. Once faults have stopped and no new program starts, every program ends
  * within SETTLE_MS, plus TURN_MS for each one that was under way. */
 enum {
-    /* Ghosts arrive for four leases; giving up and a last reply take 15 s. */
-    SETTLE_MS = 4 * FLEET_LEASE_MS_MAX + 15000,
+    /* Ghosts arrive for four leases. */
+    SETTLE_MS = 4 * FLEET_LEASE_MS_MAX + FLEET_CLEAN_UP_MS,
     /* A dead holder's lease, six dead waiters, a second of polling, and its own work or pause. */
     TURN_MS = FLEET_LEASE_MS_MAX + 6 * 1500 + 1000 + FLEET_HOLD_MS_MAX,
 };
@@ -206,6 +206,7 @@ static void choose(struct fleet *fleet, bool recovery)
     fleet->writers = share(rng, 700);
     fleet->jobs = share(rng, 600);
     fleet->patient = (uint32_t)rng_between(rng, 300, 1000);
+    fleet->hard_timeouts = rng_chance(rng, 500) ? share(rng, 1000) : 0;
 }
 
 static void set_up(struct fleet *fleet, uint32_t actor)

@@ -16,6 +16,9 @@ enum { LOCKS = TABLES / ITEMS_MAX };
 /* The longest lease, work and pause, except in a world that checks recovery. */
 enum { FLEET_LEASE_MS_MAX = 4000, FLEET_HOLD_MS_MAX = 6000 };
 
+/* Giving up takes ten seconds, and a last reply before that five. */
+enum { FLEET_CLEAN_UP_MS = 15000 };
+
 enum { FLEET_DAY_MS = 24 * 3600 * 1000 };
 
 enum command_kind { COMMAND_RUN, COMMAND_PAUSE, COMMAND_RESUME, COMMAND_RAISE, COMMAND_KINDS };
@@ -34,6 +37,9 @@ struct command {
     bool as_tool; /* it acquires through the tool's private function */
     bool killed;  /* its process has died; it only runs on to free its memory */
     int64_t started_ns;
+    int64_t credentials_ns; /* its store cannot send before then */
+    bool has_failed;        /* the program has got a failure, with a hard timeout */
+    int64_t closing_ns;     /* when it began to close its store */
 
     ddblock_lock *working[LOCKS]; /* the locks under which it works now */
     int64_t pause_waits_ns;       /* since when a pause waits for slot 1; 0: it does not */
@@ -53,6 +59,8 @@ enum { HOST_CALLS_MAX = 8 };
 struct host_store {
     struct backend store; /* first */
     struct call calls[HOST_CALLS_MAX];
+    struct message messages[HOST_CALLS_MAX]; /* the request of each call */
+    bool parked[HOST_CALLS_MAX];             /* that request waits for credentials */
     struct store_reply replies[HOST_CALLS_MAX];
     size_t reply_count;
     struct store_reply taken;
@@ -109,7 +117,7 @@ struct fleet {
 
     /* How much this world has of each, in thousandths. */
     uint32_t kinds[COMMAND_KINDS];
-    uint32_t fair, groups, writers, jobs, patient;
+    uint32_t fair, groups, writers, jobs, patient, hard_timeouts;
 
     struct recovery recovery;
     struct judged_item items[TABLES];
@@ -145,6 +153,8 @@ struct command commands_choose_job(struct host *host);
 void judge_event(struct fleet *fleet, const struct history_event *event);
 void judge_request(struct host *host, const struct message *message);
 void judge_answer(struct host *host, ddblock_status status);
+void judge_cleaned_up(struct host *host, const ddblock_metrics *metrics);
+void judge_unfinished_write(struct host *host);
 void judge_work(struct host *host);
 void judge_death_found(struct host *host, uint32_t item, bool certain);
 void judge_end(struct host *host);

@@ -21,10 +21,22 @@ static void reply(struct host *host, uint64_t tag, struct outcome outcome)
     threads_notify(store);
 }
 
+static void send_call(struct host *host, size_t index)
+{
+    struct message *message = &host->store.messages[index];
+
+    host->store.parked[index] = false;
+    message->sent_ns = now_ns(host);
+    judge_request(host, message);
+    if (now_ns(host) >= host->cut_off_until_ns) {
+        network_send(host->fleet->world, message);
+    }
+}
+
 static void submit(struct backend *base, const struct submission *submission)
 {
     struct host *host = (struct host *)base;
-    struct call *call = host->store.calls;
+    size_t index = 0;
     struct message message = {
         .actor = host->actor,
         .serial = host->store.next_serial++,
@@ -32,7 +44,6 @@ static void submit(struct backend *base, const struct submission *submission)
         .write = write_of(submission->request->kind),
         .item = item_of(submission->id),
         .request = *submission->request,
-        .sent_ns = now_ns(host),
         .give_up_ns = clock_world_ns(&host->home.clock, submission->request->give_up_at),
     };
 
@@ -41,14 +52,16 @@ static void submit(struct backend *base, const struct submission *submission)
               (struct outcome){.kind = OUTCOME_FAILED, .status = DDBLOCK_DENIED});
         return;
     }
-    judge_request(host, &message);
-    while (call->open) {
-        call++;
+    while (host->store.calls[index].open) {
+        index++;
     }
-    *call = (struct call){true, message.serial, submission->tag, message.give_up_ns};
     text_copy(message.owner, sizeof(message.owner), bytes_from_string(submission->owner));
-    if (now_ns(host) >= host->cut_off_until_ns) {
-        network_send(host->fleet->world, &message);
+    host->store.calls[index] =
+        (struct call){true, message.serial, submission->tag, message.give_up_ns};
+    host->store.messages[index] = message;
+    host->store.parked[index] = true;
+    if (now_ns(host) >= host->command.credentials_ns) {
+        send_call(host, index);
     }
 }
 
@@ -64,6 +77,27 @@ void host_deliver(struct host *host, const struct message *message)
     }
 }
 
+/* Sends a request that waits for credentials, or fails it, as the store for DynamoDB does. Returns
+ * when it must be looked at again. */
+static int64_t settle_parked(struct host *host, size_t index)
+{
+    struct call *call = &host->store.calls[index];
+    int64_t end_ns = clock_world_ns(&host->home.clock,
+                                    request_parked_until(&host->store.messages[index].request));
+
+    if (end_ns <= now_ns(host) || host->command.killed) {
+        call->open = false;
+        reply(host, call->tag,
+              (struct outcome){.kind = OUTCOME_FAILED, .status = DDBLOCK_UNAVAILABLE});
+        return NEVER_NS;
+    }
+    if (host->command.credentials_ns <= now_ns(host)) {
+        send_call(host, index);
+        return call->give_up_ns;
+    }
+    return end_ns < host->command.credentials_ns ? end_ns : host->command.credentials_ns;
+}
+
 /* Gives up the requests whose time is over. Returns when the next one's is. */
 static int64_t time_out(struct host *host)
 {
@@ -72,7 +106,11 @@ static int64_t time_out(struct host *host)
     for (size_t i = 0; i < HOST_CALLS_MAX; i++) {
         struct call *call = &host->store.calls[i];
 
-        if (call->open && call->give_up_ns <= now_ns(host)) {
+        if (call->open && host->store.parked[i]) {
+            int64_t due_ns = settle_parked(host, i);
+
+            next_ns = due_ns < next_ns ? due_ns : next_ns;
+        } else if (call->open && call->give_up_ns <= now_ns(host)) {
             call->open = false;
             reply(host, call->tag,
                   (struct outcome){.kind = OUTCOME_IN_DOUBT, .status = DDBLOCK_UNAVAILABLE});
@@ -120,6 +158,11 @@ static void destroy(struct backend *base, bool forked)
     struct host_store *store = (struct host_store *)base;
 
     (void)forked;
+    for (size_t i = 0; i < HOST_CALLS_MAX; i++) {
+        if (store->calls[i].open && store->messages[i].write != WRITE_NONE) {
+            judge_unfinished_write((struct host *)base);
+        }
+    }
     memset(store->calls, 0, sizeof(store->calls));
     store->reply_count = 0;
 }

@@ -9,6 +9,12 @@
 /* Without faults, this is plenty for a few round trips, and for a pause to see a queue and join. */
 #define MOMENT_NS (1000 * MS_NS)
 
+/* The time that a few switches between simulated threads may take. */
+#define SWITCHES_NS (3 * MS_NS)
+
+/* Closing a store waits for five seconds, by a clock that may be fast. */
+#define CLOSING_NS_MIN (4990 * MS_NS)
+
 /* Over a pause, clocks that run at different rates differ by less than this. */
 enum { DRIFT_MS_MAX = 10 };
 
@@ -207,12 +213,26 @@ void judge_event(struct fleet *fleet, const struct history_event *event)
     item->record = *now;
 }
 
+/* That includes the read after a refused release. */
+static bool is_clean_up(const struct message *message)
+{
+    return message->request.urgent && message->write != WRITE_RENEW;
+}
+
+/* A read that no machine has made lacks a poll period. */
+static bool is_prefetch(const struct message *message)
+{
+    return message->write == WRITE_NONE && message->request.poll_ms == 0;
+}
+
 /* A program that gives up in doubt cannot know whether its take-over was applied, and may warn. */
 void judge_request(struct host *host, const struct message *message)
 {
     const struct judged_item *item = &host->fleet->items[message->item];
     bool of_holder = message->write == WRITE_TAKE_OVER;
 
+    require(host, !host->command.has_failed || is_clean_up(message) || is_prefetch(message), 16,
+            "after its result, a program sends more than the clean-up");
     for (size_t i = 0; i < PAUSES_KEPT && of_holder; i++) {
         of_holder = item->pause_tokens[i] != message->request.observed_token;
     }
@@ -220,6 +240,42 @@ void judge_request(struct host *host, const struct message *message)
 }
 
 /* ------------------------------------------------------------------ what programs are told */
+
+/* True if the process has been stopped at some time since then. */
+static bool was_stopped_since(const struct host *host, int64_t since_ns)
+{
+    return host->home.stopped_until_ns >= since_ns;
+}
+
+static void judge_hard_timeout(struct host *host, ddblock_status status)
+{
+    struct command *command = &host->command;
+    /* Its clock may be slow by a two-thousandth. */
+    int64_t end_ns =
+        command->started_ns + command->options.hard_timeout_ms * (MS_NS + MS_NS / 1000);
+
+    require(host,
+            host->fleet->world->now_ns <= end_ns + SWITCHES_NS ||
+                was_stopped_since(host, command->started_ns),
+            16, "an answer comes after the hard timeout");
+    command->has_failed = status != DDBLOCK_OK;
+}
+
+void judge_cleaned_up(struct host *host, const ddblock_metrics *metrics)
+{
+    require(host,
+            metrics->locks_held + metrics->locks_waiting + metrics->locks_sweeping == 0 ||
+                was_stopped_since(host, host->command.started_ns),
+            16, "a program still holds or awaits a slot long after its result");
+}
+
+void judge_unfinished_write(struct host *host)
+{
+    require(host,
+            !host->command.has_failed ||
+                host->fleet->world->now_ns - host->command.closing_ns >= CLOSING_NS_MIN,
+            16, "closing the store does not wait for the clean-up");
+}
 
 void judge_answer(struct host *host, ddblock_status status)
 {
@@ -231,6 +287,10 @@ void judge_answer(struct host *host, ddblock_status status)
     assert(status != DDBLOCK_INVALID);
     require(host, status == DDBLOCK_OK || !command->must_succeed, 5,
             "a lock that nobody holds or wants is refused");
+    if (command->options.hard_timeout_ms != DDBLOCK_FOREVER) {
+        judge_hard_timeout(host, status);
+        return;
+    }
     if (!host->fleet->faultless || command->kind == COMMAND_RAISE) {
         return;
     }
