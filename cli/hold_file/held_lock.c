@@ -161,6 +161,7 @@ struct release_attempt {
     ddblock_error error;
     bool adopted; /* the store was opened, and the export is valid */
     bool missed;  /* the table does not have our lock */
+    bool has_next_holder;
 };
 
 static void release_through(ddblock_client *client, const struct hold_file *file,
@@ -172,6 +173,8 @@ static void release_through(ddblock_client *client, const struct hold_file *file
     attempt->status = ddblock_lock_adopt(client, &id, file->export, &lock, &attempt->error);
     attempt->adopted = attempt->status == DDBLOCK_OK;
     if (attempt->adopted) {
+        (void)ddblock_client_release_all(client, DDBLOCK_FOREVER, NULL); /* keeps the handle */
+        attempt->has_next_holder = outcome_has_next_holder(lock, file->client.kind);
         attempt->status = ddblock_release(lock, &attempt->error);
         attempt->missed = attempt->status == DDBLOCK_LOST;
     }
@@ -239,7 +242,9 @@ static int conclude_attempt(struct hold_file *file, bool overrun, bool elsewhere
     if (attempt->missed && elsewhere && file->client.kind == DDBLOCK_FAIL_CLOSED) {
         return keep_for_other_table(file);
     }
-    if (attempt->status != DDBLOCK_OK && attempt->status != DDBLOCK_LOST) {
+    if (attempt->status == DDBLOCK_IN_DOUBT && attempt->has_next_holder) {
+        outcome_not_confirmed(&file->location, &attempt->error);
+    } else if (attempt->status != DDBLOCK_OK && attempt->status != DDBLOCK_LOST) {
         if (!attempt->adopted) {
             int status = fail_to_open(&attempt->error);
 

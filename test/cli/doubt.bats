@@ -280,6 +280,21 @@ is_no_longer_held() {
     expect_free --fail-closed
 }
 
+@test "a release whose retry finds the next holder does not suggest breaking the lock" {
+    local releasing next=$BATS_TEST_TMPDIR/next
+    run -0 acquire --fail-closed "$LOCK"
+    proxy on DeleteItem 1 drop-reply
+    proxy on DeleteItem 2+ reset
+    "$DDBLOCK" release --hold-file "$HOLD" 2>"$BATS_TEST_TMPDIR/errors" 3>&- &
+    releasing=$!
+    HOLD=$next run -0 acquire --fail-closed --owner next "$LOCK"
+    proxy clear
+    wait "$releasing" || [ $? -eq 69 ]
+    run -0 cat "$BATS_TEST_TMPDIR/errors"
+    [[ $output == *'was not confirmed'*'taken by next' && $output != *broken* ]]
+    run -0 "$DDBLOCK" release --hold-file "$next"
+}
+
 # Two requests without a reply take ten seconds, longer than other releases are waited for.
 @test "a success is recorded after a table has not answered for a while" {
     proxy on UpdateItem 2 stall

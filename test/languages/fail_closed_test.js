@@ -55,6 +55,29 @@ scenario("the release of a broken fail-closed lock reports the loss, and spares 
         await next.finish();
     });
 
+scenario("a release whose retry finds the next holder does not suggest breaking the lock",
+    { stores: ["table"], languages: ["tool", "C++", "Python"] }, async (stage, language) =>
+    {
+        let next;
+        const proxy = await stage.through(async (operation, parameters, send) =>
+        {
+            const reply = await send(parameters);
+
+            if (operation !== "DeleteItem" || next !== undefined)
+            {
+                return reply;
+            }
+            next = await stage.holder("C", CLOSED);
+            return null;
+        });
+        const holder = stage.start(language, { ...CLOSED, ...proxy });
+
+        await holder.finish("fail");
+        assert.match(holder.errors, RegExp(`not confirmed.* taken by ${next.owner}`));
+        assert.doesNotMatch(holder.errors, /broken/);
+        await next.finish();
+    });
+
 scenario("a failed release after failed work is logged once", { stores: ["table"], languages: ["C++", "Python"] },
     async (stage, language) =>
     {
