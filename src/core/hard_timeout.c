@@ -95,8 +95,9 @@ ddblock_status hard_timeout_outage(const struct machine *machine, const struct m
     if (outage != DDBLOCK_OK || !awaits_store(first)) {
         return outage;
     }
-    /* While the client's calls pass the lock on, there is often a request under way. */
-    if (!instant_before(held_until, halfway(machine->acquire.began, now))) {
+    /* While the client's calls pass the lock on, a request is often under way. So the lock also
+     * counts as busy if one of them has held it in the second half of this wait. */
+    if (instant_before(halfway(machine->acquire.began, now), held_until)) {
         return DDBLOCK_OK;
     }
     if (instant_before(now, machine->params.hard_timeout.waits_end)) {

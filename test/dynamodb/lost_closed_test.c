@@ -141,8 +141,8 @@ static ddblock_lock *start_waiter(struct life *life, int64_t wait_ms)
     return lock;
 }
 
-/* As in the manual's recipe for a hard deadline, the program cancels a wait that is late, and does
- * not wait for the outcome. Here the wait's last attempt has acquired the lock, without a reply. */
+/* The program cancels a wait that is late, and does not wait for the outcome. Here the wait's last
+ * attempt has acquired the lock, without a reply. */
 TEST_ON_BOTH_EMULATORS(closed_last_attempt_that_is_cancelled_at_a_deadline)
 {
     struct life life;

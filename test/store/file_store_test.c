@@ -93,6 +93,24 @@ TEST(a_busy_file_fails_at_the_end_of_time)
     lock_id_destroy(id);
 }
 
+TEST(a_busy_file_fails_before_a_hard_timeout)
+{
+    struct contract *contract = *state;
+    struct lock_id *id = contract_id();
+    struct request request = contract_request(REQUEST_ACQUIRE);
+    sqlite3 *db = open_raw(contract);
+
+    (void)contract_look(contract, id);
+    run_sql(db, "BEGIN IMMEDIATE");
+    request.give_up_at = INSTANT_NEVER;
+    request.park_until = instant_add(clock_now(), duration_from_ms(50));
+    submit(contract, 7, id, &request);
+    assert_int_equal(await(contract).outcome.kind, OUTCOME_FAILED);
+    assert_false(instant_before(clock_now(), request.park_until));
+    assert_int_equal(sqlite3_close(db), SQLITE_OK);
+    lock_id_destroy(id);
+}
+
 TEST(a_busy_file_is_tried_again_and_read)
 {
     struct contract *contract = *state;

@@ -226,7 +226,7 @@ TEST(a_last_attempt_is_not_retried_after_the_timeout)
                      "[1000] B  tick -> not acquired: NOT_ACQUIRED, end\n");
 }
 
-/* The manual's recipe for a hard deadline waits for 0.8 s, and cancels after one second. */
+/* A program with a deadline of its own waits for 0.8 s, and cancels after one second. */
 TEST(a_last_attempt_that_is_cancelled_in_an_outage_is_undone)
 {
     struct world w = refused_once(PATIENCE_MS(800));

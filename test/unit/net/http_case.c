@@ -74,6 +74,7 @@ void http_case_submit(struct http_case *c, uint64_t tag, const char *body, int64
                                          .body = bytes_from_string(body),
                                          .give_up_at =
                                              instant_add(clock_now(), duration_from_ms(give_up_ms)),
+                                         .send_by = c->send_by,
                                          .reply_size_max = c->reply_size_max,
                                          .url = c->url};
 

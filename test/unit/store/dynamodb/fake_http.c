@@ -21,6 +21,7 @@ static void submit(struct http_client *client, const struct http_request *reques
     fake->sent_count++;
     sent->tag = request->tag;
     sent->give_up_at = request->give_up_at;
+    sent->send_by = request->send_by;
     sent->patient_until = request->patient_until;
     sent->search_until = request->search_until;
     sent->body = strndup((const char *)request->body.data, request->body.size);

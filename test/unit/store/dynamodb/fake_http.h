@@ -13,6 +13,7 @@ struct fake_request {
     struct instant give_up_at;
     struct instant patient_until;
     struct instant search_until;
+    struct instant send_by;
 };
 
 struct fake_http {

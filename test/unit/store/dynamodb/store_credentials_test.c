@@ -35,6 +35,31 @@ static void submit_patiently(struct dynamodb_case *c, uint64_t tag, enum request
     backend_submit(c->store, &submission);
 }
 
+TEST(a_hard_timeout_limits_the_wait_for_keys_and_for_a_connection)
+{
+    struct fake_source *source = fake_source_create();
+    struct dynamodb_case c;
+    struct submission submission = {.tag = 1, .id = &c.id, .owner = "owner", .request = &c.request};
+
+    dynamodb_case_open_on(&c, source);
+    fake_source_hold(source, true);
+    c.request = request_of(REQUEST_ACQUIRE);
+    c.request.give_up_at = INSTANT_NEVER;
+    c.request.park_until = clock_now();
+    backend_submit(c.store, &submission);
+    assert_contains(await_reply(&c)->message, "credentials did not answer in time");
+
+    fake_source_give(source, "AKID", -1, NULL);
+    fake_source_hold(source, false);
+    c.request.park_until = instant_add(clock_now(), duration_from_ms(60 * 1000));
+    c.request.hard_timeout_at = instant_add(c.request.park_until, duration_from_ms(250));
+    backend_submit(c.store, &submission);
+    await_sent(&c, 1);
+    assert_int_equal(c.http->sent[0].send_by.ns, c.request.hard_timeout_at.ns);
+    assert_true(instant_is_never(c.http->sent[0].give_up_at));
+    dynamodb_case_close(&c);
+}
+
 TEST(requests_wait_for_keys_and_go_in_their_order)
 {
     struct fake_source *source = fake_source_create();
