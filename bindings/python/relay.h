@@ -120,6 +120,10 @@ DDBLOCK_API ddblock_status ddblock_python_credentials(void *user,
 /* Exports the private function lock_gave_up_on_dead. Returns 0 or 1. */
 DDBLOCK_API unsigned ddblock_python_gave_up_on_dead(ddblock_lock *lock);
 
+/* Calls ddblock_lock_let_expire, and sets *lock to NULL if that has freed the lock. Python could be
+ * interrupted between those two steps. */
+DDBLOCK_API void ddblock_python_let_expire(ddblock_lock **lock);
+
 /* Exports the private function lock_release_and_keep. */
 DDBLOCK_API ddblock_status ddblock_python_release_and_keep(ddblock_lock *lock,
                                                            ddblock_error *error);
