@@ -1,5 +1,6 @@
 """gevent and eventlet, also with real threads beside the greenlets."""
 
+import socket
 import textwrap
 from typing import Callable
 
@@ -226,3 +227,26 @@ def test_a_commit_lets_other_greenlets_run_and_can_be_killed(green: Green, gate:
             print(results[2](), on_thread(lambda: commit("thread")))
     """).ends_quietly()
     assert (output, gate.rows) == ("killed killed\nOK OK\n", ["held", "kept", "thread"])
+
+
+def test_a_hard_timeout_ends_each_wait_and_lets_other_greenlets_run(
+    green: Green, silent_server: socket.socket
+) -> None:
+    url = f"http://127.0.0.1:{silent_server.getsockname()[1]}"
+    output = green(f"""
+        import os
+        locks = ddblock.dynamodb("locks", endpoint={url!r})
+
+        def wait(names):
+            began = time.monotonic()
+            try:
+                locks.lock_all(list(names), hard_timeout=1).acquire()
+            except ddblock.Error as error:
+                return error.status, began, time.monotonic()
+
+        waiters = [spawn(lambda names=names: wait(names)) for names in ("a", "b", "cd", "ef")]
+        statuses, beginnings, ends = zip(*(waiter() for waiter in waiters))
+        print(*set(statuses), max(beginnings) < min(ends), max(ends) - min(beginnings) < 4)
+        os._exit(0)  # An ordinary exit would wait for the clean-up.
+    """).ends_quietly()
+    assert output == "UNAVAILABLE True True\n"
