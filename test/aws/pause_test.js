@@ -11,8 +11,8 @@ const { attributesOf } = require("./policy");
 const ENDPOINT = process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT;
 
 /* The second slot takes a second, so the first must be renewed. The first of those renewals are
- * refused with the given codes. Returns the command's end, and the renewals that were passed on. */
-async function pause(t, codes)
+ * answered with the given replies. Returns the command's end, and the renewals that were passed on. */
+async function pause(t, replies)
 {
     const renewals = [];
     const ddblock = await tapTable(t, ENDPOINT, async (operation, parameters, send) =>
@@ -25,9 +25,9 @@ async function pause(t, codes)
         }
         if (parameters.Key?.id.S === "a" && isRenewal)
         {
-            if (codes.length > 0)
+            if (replies.length > 0)
             {
-                return errorReply(codes.shift());
+                return replies.shift();
             }
             renewals.push(parameters);
         }
@@ -37,18 +37,24 @@ async function pause(t, codes)
     return { ...await ddblock("pause --create --for 1h --limit 2 a"), renewals };
 }
 
-test("a throttled renewal is repeated, and names no data", { skip: !ENDPOINT }, async t =>
+for (const [fault, reply] of Object.entries({
+    "is throttled": errorReply("ThrottlingException"),
+    "meets a server error": { status: 500, body: "{}" }
+}))
 {
-    const { status, output, renewals } = await pause(t, ["ThrottlingException"]);
+    test(`a renewal that ${fault} is repeated, and names no data`, { skip: !ENDPOINT }, async t =>
+    {
+        const { status, output, renewals } = await pause(t, [reply]);
 
-    assert.equal(status, 0, output);
-    assert.equal(renewals.length, 1);
-    assert.doesNotMatch(attributesOf(renewals[0]).join(), /data/);
-});
+        assert.equal(status, 0, output);
+        assert.equal(renewals.length, 1);
+        assert.doesNotMatch(attributesOf(renewals[0]).join(), /data/);
+    });
+}
 
 test("a denied renewal is reported for its slot", { skip: !ENDPOINT }, async t =>
 {
-    const { status, output } = await pause(t, Array(1000).fill("AccessDeniedException"));
+    const { status, output } = await pause(t, Array(1000).fill(errorReply("AccessDeniedException")));
 
     assert.equal(status, 69);
     assert.match(output, /"a": the pause is not confirmed: it may end in 35\d\d s/);

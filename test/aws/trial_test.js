@@ -175,6 +175,28 @@ describe("in a table", { skip: !LOCAL || !DYNALITE, concurrency: 3 }, () =>
             isWrite(parameters, /:released, lock/) ? errorReply("ValidationException") : send(parameters)),
         78, /BAD +contention: .*\nok +clean-up/));
 
+    /* DeleteItem is allowed until the trial has begun, since it tests that permission first. */
+    for (const [name, breaks, status, pattern] of [
+        ["a failed clean-up fails a trial that has passed", /^$/, 69, /ok +late write: .*\nBAD +clean-up/],
+        ["an unsafe server outranks a failed clean-up", /^SET/, 78, /BAD +contention: .*\nBAD +clean-up/]])
+    {
+        test(name, async t =>
+        {
+            let hasBegun = false;
+            const ddblock = await tapTable(t, LOCAL, (operation, parameters, send) =>
+            {
+                hasBegun ||= isWrite(parameters, ACQUIRE);
+                if (operation === "DeleteItem" && hasBegun)
+                {
+                    return errorReply("AccessDeniedException");
+                }
+                return send(operation === "UpdateItem" && isWrite(parameters, breaks) ? unconditional(parameters) : parameters);
+            });
+
+            expect(await ddblock("doctor --try-locks"), status, pattern);
+        });
+    }
+
     for (const [step, lease] of [["contention", "120000"], ["take-over", "2000"]])
     {
         test(`it cleans up after Ctrl-C during the ${step}`, async t =>

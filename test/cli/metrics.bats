@@ -107,6 +107,17 @@ run_job() {
     metric_is ddblock_acquired_total 2 'origin="taken_over"'
 }
 
+has_held_for_seconds() {
+    [[ $(metric ddblock_run_hold_seconds) =~ ^[1-9][0-9] ]]
+}
+
+@test "the file is replaced several times a minute while the job runs" {
+    start_holder --metrics-file "$FILE"
+    WAIT_LIMIT_S=40 wait_until has_held_for_seconds
+    # The first periodic write came within 30 s.
+    [[ $(metric ddblock_run_hold_seconds) =~ ^[12][0-9](\.|$) ]]
+}
+
 @test "a run leaves the file alone while another one writes it" {
     start_holder --metrics-file "$FILE"
     wait_until metric_is ddblock_locks_held 1

@@ -45,6 +45,20 @@ token_of() {
     [ "$output" = "0 locks continue above 1000" ]
 }
 
+@test "it carries on past each kind of lock that it cannot raise, and the first of them decides the status" {
+    LOCK=busy
+    start_holder
+    ddblock acquire --fail-closed --hold-file "$BATS_TEST_TMPDIR/hold" closed
+    ddblock run damaged -- true
+    sqlite3 "${PLACE[1]}" "PRAGMA ignore_check_constraints = 1;
+        UPDATE locks SET fencing_token = -1 WHERE partition_key = CAST('damaged' AS BLOB)"
+    run -75 ddblock raise --above 1000 busy closed damaged last
+    [ "$(token_of last)" = 1001 ]
+    run -78 ddblock raise --above 2000 closed damaged last
+    [ "$(token_of last)" = 2001 ]
+    "$DDBLOCK" release --hold-file "$BATS_TEST_TMPDIR/hold"
+}
+
 @test "a paused lock is skipped, with the remedy" {
     ddblock run build -- true
     ddblock pause --for 1h build

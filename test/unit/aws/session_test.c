@@ -316,6 +316,34 @@ TEST(keys_that_aws_refuses_are_replaced)
     aws_session_destroy(session, false);
 }
 
+TEST(a_refusal_is_logged_once_for_each_key)
+{
+    char warning[256] = "";
+    ddblock_dynamodb_options options = {
+        .region = "eu-west-1", .log = take_warning, .log_user = warning};
+    static const char *const keys[] = {"FIRST", "FIRST", "SECOND", "THIRD"};
+    struct fake_source *source = fake_source_create();
+    struct aws_session *session;
+
+    fake_source_set(source, &options);
+    session = opened(&options, FAKE_ENVIRONMENT(NULL));
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+        fake_source_give(source, keys[i], -1, NULL);
+    }
+    aws_session_ask(session);
+    assert_int_equal(settled(session, NULL), AWS_READY);
+    for (uint64_t generation = 1; generation < ARRAY_SIZE(keys); generation++) {
+        warning[0] = '\0';
+        ahead_s += 10;
+        assert_true(
+            aws_session_credentials_refused(session, generation, AWS_REFUSAL_UNKNOWN_KEY, false));
+        assert_int_equal(settled(session, NULL), AWS_READY);
+        assert_int_equal(strstr(warning, "no longer accepts") != NULL, generation != 2);
+    }
+    ahead_s = 0;
+    aws_session_destroy(session, false);
+}
+
 /* Only the wall clock shows that a day has passed. */
 TEST(keys_are_replaced_at_once_after_a_snapshot_is_restored)
 {
