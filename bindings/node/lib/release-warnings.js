@@ -6,10 +6,14 @@ const { inspect } = require("util");
 
 const { warn, warnAtExit } = require("./errors.js");
 const { atExit } = require("./native.js");
+const { isInDoubt } = require("./own-client/failures.js");
 
 /** @typedef {import("./acquisition.js").Acquisition} Acquisition */
 
 const ADVICE = "It never expires, so if it stays held while nothing uses it, free it with \"ddblock break\"";
+
+/* The library has no status for a release without a reply whose retry has met the next holder. */
+const HAS_NEXT_HOLDER = /the lock has since been taken by/;
 
 /** @type {Set<Acquisition>} the fail-closed locks whose release is in flight */
 const releasing = new Set();
@@ -21,11 +25,34 @@ function nameOf({ id, impl: { config: { lockTable } } })
     return `the fail-closed lock ${inspect(id, { breakLength: Infinity })}${lockTable === undefined ? "" : ` in ${lockTable}`}`;
 }
 
+/** False if a failed release has shown that the lock is no longer ours, so that nobody should break it.
+ * @param {any} error may come from the program's own client */
+function mayLeaveHeld(error)
+{
+    return error.status !== "LOST" && !HAS_NEXT_HOLDER.test(error.message);
+}
+
 /** @param {Acquisition} acquisition @param {any} error may come from the program's own client */
 function warnOfFailedRelease(acquisition, error)
 {
-    warn(error.status === "LOST" ? `${nameOf(acquisition)} could not be released, because it had been broken`
-        : `${nameOf(acquisition)} could not be released (${error.message ?? error}). ${ADVICE}`);
+    const name = nameOf(acquisition);
+
+    if (mayLeaveHeld(error))
+    {
+        warn(`${name} could not be released (${error.message ?? error}). ${ADVICE}`);
+    }
+    else if (error.status !== "LOST")
+    {
+        warn(`the release of ${name} was not confirmed: ${error.message}`);
+    }
+    else if (error.originalError && isInDoubt(error.originalError)) /* The SDK has repeated a release that may have worked. */
+    {
+        warn(`the release of ${name} was not confirmed, but the lock is now free or has another holder`);
+    }
+    else
+    {
+        warn(`${name} could not be released, because it had been broken`);
+    }
 }
 
 function warnOfUnconfirmed()
@@ -65,4 +92,4 @@ function endRelease(acquisition)
     releasing.delete(acquisition);
 }
 
-module.exports = { beginRelease, endRelease, warnOfFailedRelease, watchExit };
+module.exports = { beginRelease, endRelease, mayLeaveHeld, warnOfFailedRelease, watchExit };

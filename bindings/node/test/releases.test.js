@@ -289,6 +289,28 @@ testEachWay("close() also warns of a lock that was broken, but not of a success 
     assert.deepStrictEqual(warnedOf(way), ["broken"]);
 });
 
+testEachWay("no warning suggests breaking a lock whose release has met the next holder", async (way, t) =>
+{
+    const front = await way.front(t);
+    const client = way.failClosed({ dynamodb: front.dynamodb });
+    let tries = 0;
+
+    await client.acquireLock("a");
+    front.denies = async operation =>
+    {
+        if (deletes(operation) && ++tries === 2)
+        {
+            await way.failClosed({ owner: "next" }).acquireLock("a");
+        }
+    };
+    front.dropsReply = operation => deletes(operation) && tries === 1;
+    await client.close();
+    const said = warnings.filter(text => text.includes(way.table.lockTable)).join();
+
+    assert.match(said, way.hasLibrary ? /was not confirmed: .*next/ : /was not confirmed, but the lock is now free or has another holder/);
+    assert.doesNotMatch(said, /break|broken/);
+});
+
 testEachWay("a cancelled wait warns if it has acquired the lock and cannot release it", async (way, t) =>
 {
     const front = await way.front(t);
