@@ -95,6 +95,27 @@ class Checker
         }
     }
 
+    /** No timer is shorter than a millisecond.
+     * @param {Program} program */
+    checkTime(program)
+    {
+        this.#check(PROMISES.onTime, this.#world.clock.nowMs <= program.dueMs + 1, { program });
+    }
+
+    /** @param {Program} program */
+    #checkCleanUp(program)
+    {
+        const { exchanges, failedMs } = program;
+
+        this.#check(PROMISES.onlyUndoes, exchanges.every(({ kind, sentMs }) => kind === "release" || sentMs <= failedMs), { program });
+        for (const { id, succeededMs } of exchanges.filter(each => each.kind === "acquisition" && each.succeededMs > failedMs))
+        {
+            const isFreed = exchanges.some(each => each.kind === "release" && each.id === id && each.sentMs === succeededMs);
+
+            this.#check(PROMISES.lateLockFreed, isFreed, { program, id });
+        }
+    }
+
     /** @param {Error} error one that would have ended the process */
     crashed(error)
     {
@@ -138,6 +159,11 @@ class Checker
     {
         const stuck = this.#world.programs.filter(program => !program.hasEnded);
 
+        for (const program of this.#world.programs)
+        {
+            this.checkTime(program);
+            this.#checkCleanUp(program);
+        }
         for (const program of stuck)
         {
             this.#check(PROMISES.callsEnd, false, program.holds.find(hold => hold.stage !== "ended") ?? { program });

@@ -72,7 +72,7 @@ const LIMITS = [
         applies: hold => hold.program.style.hearsBy === "signal" && exchangesOf(hold).some(({ fate }) => fate.startsWith("late"))
     },
     {
-        name: "a hanging request holds up its call, in spite of waitMs and the abort signal",
+        name: "a hanging request holds up a release, and a call in spite of waitMs and the abort signal",
         promises: [PROMISES.callsEnd],
         applies: awaitsHangingRequest
     },
@@ -81,6 +81,12 @@ const LIMITS = [
         promises: [PROMISES.busyIsTrue],
         applies: subject => exchangesOf(subject).some(({ kind, fate, wasApplied }) =>
             kind === "acquisition" && fate === "repeated by the SDK" && wasApplied)
+    },
+    {
+        name: "a lock is not freed if its acquisition was applied but has failed, or if its release fails",
+        promises: [PROMISES.busyIsTrue],
+        applies: subject => exchangesOf(subject).some(({ kind, hasFailed, wasApplied }) =>
+            hasFailed && (kind === "acquisition" ? wasApplied : kind === "release"))
     }
 ];
 

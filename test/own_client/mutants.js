@@ -104,6 +104,48 @@ const MUTANTS = [
         to: "if (false)"
     },
     {
+        name: "an earlier call's unanswered write makes the lock busy",
+        breaks: PROMISES.busyIsTrue,
+        file: "own-client/writes.js",
+        from: "write.isUndo || !write.hasEnded",
+        to: "false"
+    },
+    {
+        name: "a hard timeout waits for the reply",
+        breaks: PROMISES.onTime,
+        file: "acquisition.js",
+        from: "if (error !== undefined)",
+        to: "if (false)"
+    },
+    {
+        name: "acquireLocks waits for its releases beyond the hard timeout",
+        breaks: PROMISES.onTime,
+        file: "lock-all.js",
+        from: "waitWithin(deadline, ",
+        to: "waitWithin(undefined, "
+    },
+    {
+        name: "each lock of a group gets the whole hard timeout",
+        breaks: PROMISES.onTime,
+        file: "lock-all.js",
+        from: "{ next, deadline })\n",
+        to: "{ next })\n"
+    },
+    {
+        name: "a late read is followed by a write",
+        breaks: PROMISES.onlyUndoes,
+        file: "own-client/waiter.js",
+        from: "if (error || this.#isCancelled)",
+        to: "if (error)"
+    },
+    {
+        name: "a lock that comes too late is kept",
+        breaks: PROMISES.lateLockFreed,
+        file: "own-client/own-client.js",
+        from: "this.#giveBack(this.#released, this.#released, write);",
+        to: ""
+    },
+    {
         name: "a loss that was heard is an error too",
         breaks: PROMISES.noStrayError,
         file: "acquisition.js",

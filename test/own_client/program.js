@@ -13,6 +13,10 @@ const LEASE_MS = 10000;
 const ENSURED_MS = 8000;
 const ENSURE_CHANCE = 0.3;
 
+/* The shortest can end during any request, and the longest allows a takeover. */
+const HARD_TIMEOUTS_MS = [0, 30, 1000, 2.5 * LEASE_MS];
+const HARD_TIMEOUT_CHANCE = 0.4;
+
 const STYLES = [
     { call: "acquireLock", hearsBy: "lost" },
     { call: "acquireLock", hearsBy: "signal" },
@@ -27,6 +31,8 @@ class Program
     /** @type {Hold[]} */
     holds = [];
     hasEnded = false;
+    dueMs = Infinity; /* when the current call must have its result */
+    failedMs = Infinity; /* when the last call failed to get its locks */
     #world;
 
     /** @param {import("./world.js").World} world @param {string} name */
@@ -52,20 +58,33 @@ class Program
         const client = new FailOpen({ dynamodb, lockTable: "locks", partitionKey: "id", owner: this.name, ...this.options });
         const waitMs = world.pick([0, 5000, 60000]);
         const abortMs = world.pick([3000, 90000, 90000]);
+        const hardTimeoutMs = world.random() < HARD_TIMEOUT_CHANCE ? world.random() * world.pick(HARD_TIMEOUTS_MS) : undefined;
+        const id = world.pick(["a", "a", "b"]);
         const stop = new AbortController();
 
         await this.#spendUpTo(LEASE_MS);
-        world.log(`${this.name} starts: ${JSON.stringify({ ...this.style, ...this.options, waitMs, abortMs })}`);
+        world.log(`${this.name} starts: ${JSON.stringify({ ...this.style, ...this.options, waitMs, abortMs, hardTimeoutMs })}`);
         world.clock.setTimeout(() => stop.abort(), abortMs);
-        try
+
+        /* A second call can meet the first one's requests, which are still in flight. */
+        for (let calls = hardTimeoutMs === undefined ? 1 : 2; calls > 0 && this.holds.length === 0; calls--)
         {
-            await this.#call(client, world.pick(["a", "a", "b"]), { waitMs, signal: stop.signal });
-        }
-        catch (error)
-        {
-            this.#failed(error);
+            this.dueMs = world.clock.nowMs + (hardTimeoutMs ?? Infinity);
+            this.failedMs = Infinity;
+            await this.#call(client, id, { waitMs, hardTimeoutMs, signal: stop.signal }).catch(error =>
+            {
+                this.#hasResult();
+                this.failedMs = this.holds.length === 0 ? world.clock.nowMs : Infinity;
+                this.#failed(error);
+            });
         }
         this.hasEnded = true;
+    }
+
+    #hasResult()
+    {
+        this.#world.checker.checkTime(this);
+        this.dueMs = Infinity;
     }
 
     /** @param {any} client @param {string} id @param {object} wait */
@@ -104,6 +123,7 @@ class Program
         const hold = { program: this, id, lock, stage: "working" };
 
         world.log(`${this.name} starts to work under ${id}`);
+        this.#hasResult();
         this.holds.push(hold);
         world.checker.workStarted(hold);
         this.#listen(hold);

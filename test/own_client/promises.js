@@ -17,6 +17,9 @@ const PROMISES = {
     ensureIsTrue: "after ensure, that much of the lease is left",
     successIsTrue: "a release or withLock succeeds only if there was no second holder",
     busyIsTrue: "a lock is busy only if another program has had it",
+    onTime: "a call with a hard timeout has its result in time",
+    onlyUndoes: "after a failed call, only releases are sent",
+    lateLockFreed: "a lock that is acquired after its call has failed is released",
     noStrayError: "nothing throws but a call, and its error has a fitting code",
     callsEnd: "every wait and every release ends",
     noTimerLeft: "no timer is left when all programs have ended"

@@ -10,7 +10,7 @@ const { MUTANTS } = require("./mutants.js");
 const { PROMISES } = require("./promises.js");
 const { simulate } = require("./world.js");
 
-const SEEDS = 1000;
+const SEEDS = 2000;
 
 test(`${SEEDS} seeds keep every promise, and need every exemption`, async () =>
 {

@@ -11,6 +11,7 @@
  * @property {string} fate a key of FATES
  * @property {number} sentMs
  * @property {boolean} [wasApplied]
+ * @property {boolean} [hasFailed] the program got an error
  * @property {number} [succeededMs] when the program got a reply without an error */
 
 const TRAVEL_MS_MAX = 20;
@@ -136,6 +137,7 @@ class Table
         {
             world.log(`${program.name}'s ${kind} of ${id} returns ${error?.code ?? "success"}`);
             exchange.succeededMs = error ? undefined : world.clock.nowMs;
+            exchange.hasFailed = Boolean(error);
             done(error, data);
         });
 

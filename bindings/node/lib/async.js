@@ -3,6 +3,8 @@
 
 const { AsyncResource } = require("async_hooks");
 
+const { nextEvent } = require("./real-time.js");
+
 /* The longest delay that setTimeout supports. A longer one fires at once. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
@@ -46,6 +48,13 @@ function soon(callback)
     Promise.resolve().then(callback).catch(error => process.nextTick(() => { throw error; }));
 }
 
+/** Like soon, but lets the event loop run first.
+ * @param {() => void} callback */
+function later(callback)
+{
+    void nextEvent().then(() => soon(callback));
+}
+
 /* Calls action(callback). Without a callback, returns a promise of the result that action reports. */
 function callBack(action, callback)
 {
@@ -58,4 +67,4 @@ function callBack(action, callback)
     return undefined;
 }
 
-module.exports = { ASYNC_DISPOSE, TIMER_MS_MAX, bind, callBack, soon };
+module.exports = { ASYNC_DISPOSE, TIMER_MS_MAX, bind, callBack, later, soon };

@@ -2,8 +2,11 @@
  * library's groups: with a program's own DynamoDB client, the requests do not go through the library. */
 "use strict";
 
+const { inspect } = require("util");
+
 const { ASYNC_DISPOSE } = require("./async.js");
-const { errorOf } = require("./errors.js");
+const { deadlineOf, waitWithin } = require("./deadline.js");
+const { errorOf, withText } = require("./errors.js");
 const { compareIds } = require("./order.js");
 const { nextEvent } = require("./real-time.js");
 
@@ -47,9 +50,19 @@ function disposerOf(locks, acquisitionOf)
     };
 }
 
-/* acquire(id, options, next) acquires one lock, and next has the keys of the locks that follow it. keyOf(id) converts
- * an id to the form that the addon takes, and acquisitionOf and releaseAfterError are those of lock.js. signal and waitMs
- * apply to all locks together, and the other options to each. */
+/** Returns what the error of a group with a hard timeout must add about the locks that it could not release in time.
+ * @param {import("./acquisition.js").Acquisition[]} acquisitions */
+function noteOn(acquisitions)
+{
+    const ids = acquisitions.filter(each => each.mayStayHeld).map(each => inspect(each.id, { breakLength: Infinity }));
+
+    return ids.length === 0 ? "" : " (the call may have acquired fail-closed locks whose release is not confirmed, so they may " +
+        `stay held until they are broken: ${ids.join(", ")})`;
+}
+
+/* acquire(id, options, { next, deadline }) acquires one lock, and next has the keys of the locks that follow it. keyOf(id)
+ * converts an id to the form that the addon takes, and acquisitionOf and releaseAfterError are those of lock.js. signal,
+ * waitMs and hardTimeoutMs apply to all locks together, and the other options to each. */
 async function acquireAll(ids, { signal, waitMs, ...options }, { acquire, acquisitionOf, keyOf, releaseAfterError, watchdogMs })
 {
     if (!Array.isArray(ids) || ids.length < 1 || ids.length > GROUP_MAX)
@@ -60,6 +73,7 @@ async function acquireAll(ids, { signal, waitMs, ...options }, { acquire, acquis
     const keys = Array.from(ids, keyOf);
     const order = orderOf(keys, ids);
     const endMs = performance.now() + waitMs;
+    const deadline = deadlineOf(options);
     const locks = []; /* indexed like ids, so it has holes until all locks are held */
     const stop = new AbortController();
     const giveUp = () => stop.abort(signal.reason);
@@ -76,7 +90,7 @@ async function acquireAll(ids, { signal, waitMs, ...options }, { acquire, acquis
             const about = error => Object.assign(error, { id: ids[index] });
             const leftMs = waitMs === undefined ? undefined : Math.max(0, endMs - performance.now());
 
-            const lock = await acquire(ids[index], { ...options, waitMs: leftMs, signal: stop.signal }, next)
+            const lock = await acquire(ids[index], { ...options, waitMs: leftMs, signal: stop.signal }, { next, deadline })
                 .catch(error => { throw stop.signal.aborted ? error : about(error); });
             lock.once("lost", error => stop.abort(about(error)));
             locks[index] = lock;
@@ -86,8 +100,9 @@ async function acquireAll(ids, { signal, waitMs, ...options }, { acquire, acquis
     }
     catch (error)
     {
-        await Promise.all(locks.map(releaseAfterError));
-        throw error;
+        locks.forEach(lock => { acquisitionOf(lock).impl.isUnused = true; });
+        await waitWithin(deadline, Promise.all(locks.map(releaseAfterError)));
+        throw deadline === undefined || error === signal?.reason ? error : withText(error, noteOn(locks.map(acquisitionOf)));
     }
     finally
     {

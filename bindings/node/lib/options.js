@@ -4,6 +4,7 @@
 const { errorOf, needsLibrary, warnIgnored, warnOnce } = require("./errors.js");
 
 const duration = { must: "a number of milliseconds, 0 or more", isValid: ms => typeof ms === "number" && ms >= 0 };
+const timeLeft = { must: "a number of milliseconds", isValid: ms => typeof ms === "number" && !Number.isNaN(ms) };
 const whole = { must: "a whole number", isValid: Number.isInteger };
 const positive = { must: "a whole number above 0", isValid: number => Number.isSafeInteger(number) && number > 0 };
 const flag = { must: "true or false", isValid: value => typeof value === "boolean" };
@@ -20,6 +21,7 @@ const text = { must: "a string", isValid: value => typeof value === "string" };
 const OPTIONS = {
     waitMs: duration,
     takeOverWaitMs: duration,
+    hardTimeoutMs: timeLeft,
     limit: { ...whole, ownClient: "ignored", off: 1 },
     data: { ...text, ownClient: "ignored", off: "" },
     exclusive: { ...flag, ownClient: "refused" },
@@ -163,6 +165,10 @@ function checkedOptions(options, { hasLibrary, isGroup = false, failsClosed = fa
         {
             throw errorOf("INVALID", `${name} is for a single lock, which keeps what is done`);
         }
+    }
+    if (checked.atMostOnce && checked.hardTimeoutMs < Infinity)
+    {
+        throw errorOf("INVALID", "hardTimeoutMs cannot be used with atMostOnce, because a late reply would use up a run that never started");
     }
     if (failsClosed && checked.takeOverWaitMs > 0)
     {

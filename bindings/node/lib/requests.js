@@ -30,16 +30,27 @@ function namesOf(lock)
     };
 }
 
+/* With spreads, this function took a fifth of the CPU time of an acquisition and release through a mock. */
 function itemOf(lock, guid, leaseDurationMs)
 {
-    return {
-        ...keyOf(lock),
-        owner: lock.owner,
-        guid,
-        ...(leaseDurationMs ?? lock.fencingToken) !== undefined && { fencingToken: lock.fencingToken },
-        ...leaseDurationMs !== undefined && { leaseDurationMs },
-        ...lock.trustLocalTime && { lockAcquiredTimeUnixMs: Date.now() }
-    };
+    /** @type {Record<string, unknown>} */
+    const item = keyOf(lock);
+
+    item.owner = lock.owner;
+    item.guid = guid;
+    if ((leaseDurationMs ?? lock.fencingToken) !== undefined)
+    {
+        item.fencingToken = lock.fencingToken;
+    }
+    if (leaseDurationMs !== undefined)
+    {
+        item.leaseDurationMs = leaseDurationMs;
+    }
+    if (lock.trustLocalTime)
+    {
+        item.lockAcquiredTimeUnixMs = Date.now();
+    }
+    return item;
 }
 
 /* Returns the get request that reads the lock. */

@@ -61,7 +61,7 @@ async function work(): Promise<void>
     const { held, owner, data, writtenUnixMs } = await closed.showLock({ id: 1n, sort: "b" });
     console.log(held, owner.length, data?.length, new Date(writtenUnixMs ?? 0));
     await using scoped = await open.acquireLock("a");
-    await using several = await open.acquireLocks(["b", "c"]);
+    await using several = await open.acquireLocks(["b", "c"], { hardTimeoutMs: 1000 });
     const token: number = await open.withLock("d", { waitMs: 0 }, async ({ signal, fencingToken }) =>
         signal.aborted ? several.length : fencingToken);
     await new DynamoDB({}).transactWriteItems({ TransactItems: [scoped.fence({ marshalled: true })] });

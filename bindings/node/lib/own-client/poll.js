@@ -23,15 +23,23 @@ function isReleased(config, item)
     return config.leaseDurationMs === undefined ? item === undefined : item?.leaseDurationMs === requests.RELEASED_LEASE_MS;
 }
 
+/** Sends one read of the lock. The signal aborts it, if the client allows that.
+ * @param {any} config @param {AbortSignal} signal @param {(error: any, data?: any) => void} answered */
+function read(config, signal, answered)
+{
+    const { dynamodb } = config;
+    const request = requests.look(config);
+
+    return Object.hasOwn(dynamodb, ABORTABLE_GET)
+        ? dynamodb[ABORTABLE_GET](request, signal).then(data => answered(undefined, data), answered)
+        : dynamodb.get(request, answered);
+}
+
 /* Resolves to the reply, or to undefined if the read fails or throws. That must not end the wait: the IAM policy or the
  * mock of a fail-closed client need not allow reads. */
 function look(config, signal)
 {
-    const { dynamodb } = config;
-    const request = requests.look(config);
-    const get = answered => (Object.hasOwn(dynamodb, ABORTABLE_GET)
-        ? dynamodb[ABORTABLE_GET](request, signal).then(data => answered(undefined, data), answered)
-        : dynamodb.get(request, answered));
+    const get = answered => read(config, signal, answered);
     const reply = new Promise(resolve =>
         sendThroughConflicts(get, (error, data) => resolve(error ? undefined : data), { isWanted: () => !signal.aborted }));
 
@@ -41,7 +49,7 @@ function look(config, signal)
 /** Reads the lock until it has been released.
  * @param {object} config As in requests.js.
  * @param {(item: any) => void} found Gets the item of the released lock, if it has one.
- * @param {(succeeded: boolean) => void} polled Is told of each read that does not end the polling.
+ * @param {(reply: any) => void} polled Gets the reply to each read that does not end the polling, or undefined if it failed.
  * @returns {() => void} Stops the polling, even during a read. */
 function pollForRelease(config, found, polled)
 {
@@ -69,7 +77,7 @@ function pollForRelease(config, found, polled)
         }
         else if (!isStopped)
         {
-            polled(Boolean(reply));
+            polled(reply);
             schedule(reply ? Math.min(2 * periodMs, POLL_MS_MAX) : POLL_MS_AFTER_FAILURE, performance.now() - sentMs);
         }
     }
@@ -83,4 +91,4 @@ function pollForRelease(config, found, polled)
     };
 }
 
-module.exports = { ABORTABLE_GET, POLL_MS_MAX, pollForRelease };
+module.exports = { ABORTABLE_GET, POLL_MS_MAX, pollForRelease, read };

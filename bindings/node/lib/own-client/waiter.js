@@ -4,32 +4,62 @@
 
 const { inspect } = require("util");
 
-const { TIMER_MS_MAX } = require("../async.js");
-const { errorOf, refusalOf, warn, warnOnce } = require("../errors.js");
+const { TIMER_MS_MAX, soon } = require("../async.js");
+const { errorOf, refusalOf, warn, warnOnce, withText } = require("../errors.js");
 const { failsClosed } = require("../implementation.js");
 const requests = require("../requests.js");
 const { isInDoubt, isRefused } = require("./failures.js");
 const { holderOf, looksDead, restOfLease } = require("./item.js");
-const { POLL_MS_MAX, pollForRelease } = require("./poll.js");
+const { POLL_MS_MAX, pollForRelease, read } = require("./poll.js");
 const { sendRequest } = require("./request.js");
+const { Watch } = require("./writes.js");
 
 /* This is DDBLOCK_TAKE_OVER_WAIT_MS of the C library. */
 const TAKE_OVER_WAIT_MS = 60000;
+
+const MAY_STAY_HELD = " (a request may have acquired this fail-closed lock, so it may stay held until it is broken)";
+
+/** @typedef {import("../deadline.js").Deadline} Deadline */
+/** @typedef {import("../implementation.js").Settings} Settings */
+/** @typedef {import("./writes.js").Write} Write */
 
 /** @typedef {object} Terms How long to wait. If waitMs is given, it limits the wait instead of retryCount.
  * @property {number} retryCount
  * @property {number} [acquirePeriodMs]
  * @property {number} [waitMs]
- * @property {number} [takeOverWaitMs] */
+ * @property {number} [takeOverWaitMs]
+ * @property {Deadline} [deadline] */
 
 /** @typedef {object} Outcomes A waiter calls one of these.
- * @property {(sentMs: number) => void} acquired Gets the time of the write. It is called even after cancel().
+ * @property {(sentMs: number, write: Write) => void} acquired Must end the write. It is called even after cancel().
  * @property {(error: unknown) => void} failed */
+
+/** Returns the waits of an acquisition. With a deadline, both end shortly before it, and by default last until then.
+ * @param {Terms} terms */
+function waitsOf({ waitMs, takeOverWaitMs, deadline })
+{
+    if (deadline === undefined)
+    {
+        return { waitMs, takeOverWaitMs: takeOverWaitMs ?? TAKE_OVER_WAIT_MS };
+    }
+    const mostMs = deadline.waitMs;
+    const shorterMs = Math.min(waitMs ?? Infinity, mostMs);
+
+    return { waitMs: shorterMs, takeOverWaitMs: Math.min(takeOverWaitMs ?? Infinity, mostMs - shorterMs) };
+}
+
+/** @param {Settings} config */
+function warnOfStuckLock(config)
+{
+    warn(`a failed request may have acquired the fail-closed lock ${inspect(requests.keyOf(config))} in ${config.lockTable}. ` +
+        `If it stays held by ${config.owner} while nothing uses it, free it with "ddblock break"`);
+}
 
 class Waiter
 {
     #config;
     #outcomes;
+    #writes;
     #acquirePeriodMs;
     #retries; /* the number of retries left */
     #waitMs;
@@ -48,12 +78,24 @@ class Waiter
     #mayBeStuck = false; /* a failed request may have written this fail-closed lock */
     #isCancelled = false;
 
+    /* The rest is needed only with a deadline. */
+    #deadline;
+    #reading; /* aborts the read that is in flight, which would otherwise keep the process alive */
+    #watch;
+    #deadHolder; /* an error, if there is too little time to take over from a holder that looks dead */
+
     /** The waiter writes the guid of config, and sets its fencingToken.
-     * @param {import("../implementation.js").Settings} config @param {Terms} terms @param {Outcomes} outcomes */
-    constructor(config, { retryCount, acquirePeriodMs = 0, waitMs, takeOverWaitMs = TAKE_OVER_WAIT_MS }, outcomes)
+     * @param {Settings} config @param {Terms} terms @param {import("./writes.js").Writes} writes @param {Outcomes} outcomes */
+    constructor(config, terms, writes, outcomes)
     {
+        const { retryCount, acquirePeriodMs = 0, deadline } = terms;
+        const { waitMs, takeOverWaitMs } = waitsOf(terms);
+
         this.#config = config;
         this.#outcomes = outcomes;
+        this.#writes = writes;
+        this.#deadline = deadline;
+        this.#watch = deadline && new Watch(writes, config);
         this.#acquirePeriodMs = acquirePeriodMs;
         this.#takeOverWaitMs = takeOverWaitMs;
         this.#polls = waitMs !== undefined && (!this.#failsClosed || acquirePeriodMs > POLL_MS_MAX);
@@ -74,8 +116,8 @@ class Waiter
         return this.#isOver ? 0 : Math.min(this.#endMs - performance.now(), this.#waitMs - this.#pausedMs);
     }
 
-    /* The arguments are those of sendRequest. A conflict is not repeated after cancel(). */
-    #send(call, done, limitMs = this.#config.leaseDurationMs)
+    /* Like sendRequest, but a conflict is repeated neither after cancel(), nor until it is too late to report it. */
+    #send(call, done, { limitMs = this.#config.leaseDurationMs, threw = () => {} } = {})
     {
         this.#isSending = true;
         sendRequest(answered => call((error, data) =>
@@ -86,7 +128,15 @@ class Waiter
         {
             this.#isSending = false;
             done(error, data, sentMs);
-        }, { limitMs, isWanted: () => !this.#isCancelled, threw: () => { this.#isSending = false; } });
+        }, {
+            limitMs: Math.min(limitMs ?? Infinity, this.#deadline?.waitMs ?? Infinity),
+            isWanted: () => !this.#isCancelled,
+            threw: () =>
+            {
+                this.#isSending = false;
+                threw();
+            }
+        });
     }
 
     /* Tries to acquire the lock, and retries as long as retryCount or waitMs allows. */
@@ -97,35 +147,102 @@ class Waiter
             this.#take();
             return;
         }
-        this.#send(answered => this.#config.dynamodb.get(requests.look(this.#config), answered), (error, data) =>
+        this.#watch?.restart();
+        this.#send(answered => this.#read(answered), (error, data) =>
         {
-            const item = data?.Item;
+            const wasAborted = this.#reading?.signal.aborted;
 
+            this.#reading = undefined;
             if (error || this.#isCancelled)
             {
-                this.#fail(error);
-                return;
+                this.#fail(wasAborted ? undefined : error);
             }
-            this.#holder = item?.leaseDurationMs > requests.RELEASED_LEASE_MS ? holderOf(item) : undefined;
-            this.#config.fencingToken = item === undefined ? 1 : item.fencingToken + 1;
-            if (item === undefined)
+            else
             {
-                this.#take();
-                return;
+                this.#saw(data?.Item);
             }
-            this.#after(restOfLease(item, this.#config.trustLocalTime), () => this.#take(item),
-                looksDead(item) ? this.#takeOverWaitMs : 0);
         });
     }
 
-    /* Ends the wait. If a request is in flight, its callback does that. */
+    /** @param {(error: any, data?: any) => void} answered */
+    #read(answered)
+    {
+        if (this.#deadline === undefined)
+        {
+            this.#config.dynamodb.get(requests.look(this.#config), answered);
+            return;
+        }
+        this.#reading = new AbortController();
+        read(this.#config, this.#reading.signal, (error, data) => soon(() => answered(error, data)));
+    }
+
+    /** Acts on the item of a fail-open lock.
+     * @param {any} item */
+    #saw(item)
+    {
+        this.#holder = item?.leaseDurationMs > requests.RELEASED_LEASE_MS ? holderOf(item) : undefined;
+        this.#config.fencingToken = item === undefined ? 1 : item.fencingToken + 1;
+        this.#deadHolder = undefined;
+        this.#watch?.sawFree();
+        if (item === undefined)
+        {
+            this.#take();
+            return;
+        }
+        const restMs = restOfLease(item, this.#config.trustLocalTime);
+
+        if (this.#holder !== undefined && this.#deadline !== undefined)
+        {
+            this.#watch?.sawBusy(item);
+            if (looksDead(item) && restMs > this.#deadline.waitMs)
+            {
+                this.#deadHolder = errorOf("NOT_ACQUIRED", "the holder looks dead, but without the addon one call must watch its " +
+                    `lease of ${item.leaseDurationMs} ms to take the lock over: raise hardTimeoutMs to a second more than that`,
+                "ConditionalCheckFailedException");
+            }
+        }
+        this.#after(restMs, () => this.#take(item), looksDead(item) ? this.#takeOverWaitMs : 0);
+    }
+
+    /* Ends the wait. If a request is in flight, its callback does that. A write is never aborted, because only its reply
+     * tells us that there is a lock to release. */
     cancel()
     {
         this.#isCancelled = true;
-        if (!this.#isSending)
+        this.#watch?.stop();
+        if (this.#isSending)
+        {
+            this.#reading?.abort();
+        }
+        else
         {
             this.#fail();
         }
+    }
+
+    /** @param {Deadline} deadline */
+    errorAtDeadline(deadline)
+    {
+        const mayStayHeld = this.#mayBeStuck || (this.#failsClosed && this.#isSending);
+        const error = this.#watch?.looksBusy ? this.#busyError()
+            : deadline.errorFor("the client in \"dynamodb\" has not answered. DynamoDB may be unreachable or throttling, " +
+                "or the credentials may be slow to load");
+
+        if (mayStayHeld && this.#isCancelled) /* The program gets the reason for that instead of this error. */
+        {
+            warnOfStuckLock(this.#config);
+        }
+        return mayStayHeld ? withText(error, MAY_STAY_HELD) : error;
+    }
+
+    /** @param {unknown} [cause] */
+    #busyError(cause)
+    {
+        if (this.#deadline !== undefined && this.#watch?.blamesOwnWrite)
+        {
+            return this.#deadline.errorFor("DynamoDB has not answered an earlier call of this client for the same lock in time");
+        }
+        return Object.assign(refusalOf("acquire", this.#deadHolder ?? cause), this.#holder && { holder: this.#holder });
     }
 
     /* Schedules the function next in ms milliseconds. If that time is more than extraMs past the end of the wait, the
@@ -160,12 +277,13 @@ class Waiter
             this.#stopPolling = pollForRelease(this.#config, item =>
             {
                 this.#stopPause();
+                this.#watch?.sawFree();
                 if (item !== undefined)
                 {
                     this.#config.fencingToken = item.fencingToken + 1;
                 }
                 this.#take(item, () => this.#wait(Math.max(0, Math.ceil(dueMs - performance.now())), next));
-            }, succeeded => { this.#pollsWork = succeeded; });
+            }, reply => this.#polled(reply));
         }
         this.#pause = setTimeout(() =>
         {
@@ -174,6 +292,17 @@ class Waiter
             this.#stopPause();
             next();
         }, ms);
+    }
+
+    /** @param {{ Item?: any }} [reply] */
+    #polled(reply)
+    {
+        this.#pollsWork = Boolean(reply);
+        if (this.#deadline !== undefined && reply?.Item !== undefined)
+        {
+            this.#holder = holderOf(reply.Item);
+            this.#watch?.sawBusy(reply.Item);
+        }
     }
 
     #stopPause()
@@ -204,14 +333,23 @@ class Waiter
         const config = this.#config;
         const isLastTry = this.#hadLastTry && waitOn === undefined;
 
+        if (!this.#failsClosed)
+        {
+            this.#watch?.sawFree(); /* It is free, or its lease is over. */
+        }
+        this.#watch?.restart();
+        const write = this.#writes.begin(config, config.guid);
+
         this.#send(answered => config.dynamodb.put(requests.acquire(config, config.guid, before), answered), (error, _, sentMs) =>
         {
             if (!error)
             {
-                this.#stopTimers();
-                this.#outcomes.acquired(sentMs);
+                this.#finish();
+                this.#outcomes.acquired(sentMs, write);
+                return;
             }
-            else if (isLastTry && !isRefused(error) && !this.#isCancelled)
+            write.end();
+            if (isLastTry && !isRefused(error) && !this.#isCancelled)
             {
                 this.#refuseAtEnd();
             }
@@ -219,7 +357,7 @@ class Waiter
             {
                 this.#refused(error, waitOn);
             }
-        }, isLastTry ? this.#leftMs : undefined);
+        }, { limitMs: isLastTry ? this.#leftMs : undefined, threw: () => write.end() });
     }
 
     #refused(error, waitOn)
@@ -227,8 +365,10 @@ class Waiter
         if (!isRefused(error))
         {
             this.#fail(error);
+            return;
         }
-        else if (this.#isCancelled)
+        this.#watch?.sawBusy();
+        if (this.#isCancelled)
         {
             this.#fail();
         }
@@ -282,22 +422,53 @@ class Waiter
         }
     }
 
+    /* Fails because the lock is busy. With a deadline, it first finds out whether another call's write was the reason. */
     #refuse(cause)
     {
-        this.#fail(Object.assign(refusalOf("acquire", cause), this.#holder && { holder: this.#holder }));
+        if (this.#watch === undefined)
+        {
+            this.#fail(this.#busyError(cause));
+            return;
+        }
+        this.#stopTimers();
+        void this.#watch.settle().then(mayBeFree => soon(() =>
+        {
+            if (this.#isCancelled)
+            {
+                return;
+            }
+            if (mayBeFree && this.#deadline?.waitMs)
+            {
+                this.#watch?.sawFree();
+                this.start();
+            }
+            else
+            {
+                this.#fail(this.#busyError(cause));
+            }
+        }));
+    }
+
+    #finish()
+    {
+        this.#stopTimers();
+        this.#watch?.stop();
     }
 
     /* Unlike the library, this reports a lock that may be stuck in a warning. Programs for the npm package expect their own
-     * client's error, unchanged. */
+     * client's error, unchanged, so the error says it too only if there is a deadline. */
     #fail(error)
     {
         const config = this.#config;
 
-        this.#stopTimers();
+        this.#finish();
         if (this.#mayBeStuck)
         {
-            warn(`a failed request may have acquired the fail-closed lock ${inspect(requests.keyOf(config))} ` +
-                `in ${config.lockTable}. If it stays held by ${config.owner} while nothing uses it, free it with "ddblock break"`);
+            warnOfStuckLock(config);
+        }
+        if (this.#mayBeStuck && this.#deadline !== undefined)
+        {
+            withText(error, MAY_STAY_HELD);
         }
         if (error && Number.isNaN(config.fencingToken))
         {
@@ -308,4 +479,4 @@ class Waiter
     }
 }
 
-module.exports = { Waiter };
+module.exports = { Waiter, warnOfStuckLock };

@@ -1,0 +1,150 @@
+/* writes.js - a client's acquisitions and releases that are still waiting for their replies. A lock can look busy only
+ * because of such a write, and a call with a hard timeout must then report the outage instead. */
+"use strict";
+
+const { isDeepStrictEqual } = require("util");
+
+/** @typedef {import("../implementation.js").Settings} Settings */
+
+/** @type {(a: Settings, b: Settings) => boolean} */
+function isSameLock(a, b)
+{
+    return isDeepStrictEqual([a.partitionID, a.sortID], [b.partitionID, b.sortID]);
+}
+
+/* An acquisition or a release. If an acquisition succeeds too late, this also covers the release that undoes it. */
+class Write
+{
+    isRelease = false;
+    isUndo = false; /* the program never got the lock */
+    #open;
+    /** @type {(() => void)[]} */
+    #listeners = [];
+
+    /** @param {Set<Write>} open @param {Settings} config @param {Buffer | undefined} guid */
+    constructor(open, config, guid)
+    {
+        this.#open = open.add(this);
+        this.config = config;
+        this.guid = guid;
+    }
+
+    /** @returns {boolean} */
+    get hasEnded()
+    {
+        return !this.#open.has(this);
+    }
+
+    end()
+    {
+        this.#open.delete(this);
+        this.#listeners.splice(0).forEach(listener => listener());
+    }
+
+    /** @returns {Promise<void>} */
+    whenEnded()
+    {
+        return new Promise(resolve => (this.hasEnded ? resolve() : this.#listeners.push(resolve)));
+    }
+
+    /** @param {{ guid?: unknown }} item */
+    hasWritten({ guid })
+    {
+        return ArrayBuffer.isView(guid) && Boolean(this.guid?.equals(/** @type {Uint8Array} */ (guid)));
+    }
+}
+
+/* The writes of a client. */
+class Writes
+{
+    /** @type {Set<Write>} */
+    open = new Set();
+    /** @type {Set<Watch>} */
+    watches = new Set();
+
+    /** @param {Settings} config @param {Buffer | undefined} guid */
+    begin(config, guid)
+    {
+        const write = new Write(this.open, config, guid);
+
+        this.watches.forEach(watch => watch.note(write));
+        return write;
+    }
+}
+
+/* Finds out for one acquisition whether the other calls' writes could be why its lock looks busy. */
+class Watch
+{
+    /** @type {Write[] | undefined} those writes, while the lock looks busy */
+    #suspects;
+    /** @type {Write[]} */
+    #overlapping = [];
+    #writes;
+    #config;
+
+    /** @param {Writes} writes @param {Settings} config */
+    constructor(writes, config)
+    {
+        this.#writes = writes;
+        this.#config = config;
+    }
+
+    /* Call this before a request whose answer may show that the lock is busy. Writes that have ended cannot affect it. */
+    restart()
+    {
+        this.#overlapping = [];
+        this.#writes.open.forEach(write => this.note(write));
+        this.#writes.watches.add(this);
+    }
+
+    stop()
+    {
+        this.#writes.watches.delete(this);
+    }
+
+    /** @param {Write} write */
+    note(write)
+    {
+        if (write.config !== this.#config && isSameLock(write.config, this.#config))
+        {
+            this.#overlapping.push(write);
+        }
+    }
+
+    /** Without the item, any of the writes could be the reason.
+     * @param {object} [item] */
+    sawBusy(item)
+    {
+        this.#suspects = this.#overlapping.filter(write => item === undefined || write.hasWritten(item));
+    }
+
+    sawFree()
+    {
+        this.#suspects = undefined;
+    }
+
+    /** @returns {boolean} */
+    get looksBusy()
+    {
+        return this.#suspects !== undefined;
+    }
+
+    /** True if the lock looks busy, but perhaps no call has ever got it.
+     * @returns {boolean} */
+    get blamesOwnWrite()
+    {
+        return this.#suspects?.some(write => write.isUndo || !write.hasEnded) ?? false;
+    }
+
+    /** Waits for the writes that could be the reason. Resolves to true if one of them may have freed the lock.
+     * @returns {Promise<boolean>} */
+    async settle()
+    {
+        const suspects = this.#suspects ?? [];
+
+        await Promise.all(suspects.map(write => write.whenEnded()));
+        return suspects.some(write => write.isRelease);
+    }
+}
+
+module.exports = { Watch, Write, Writes };
