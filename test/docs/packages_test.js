@@ -33,6 +33,9 @@ class Reader
     conflicts = 0;
     /** How many of the next deletes are denied. */
     deniedDeletes = 0;
+    /** @type {string | undefined} No request is answered after this operation. */
+    outageAfter;
+    #isDown = false;
 
     /** @param {import("node:test").TestContext} t */
     static async create(t, { packages = [], hasAddon = true, hasTables = true } = {})
@@ -82,6 +85,11 @@ class Reader
     #answer(operation, parameters, send)
     {
         this.send = send;
+        if (this.#isDown)
+        {
+            return new Promise(() => {});
+        }
+        this.#isDown = operation === this.outageAfter;
         if (operation === "DeleteItem" && this.deniedDeletes-- > 0)
         {
             return errorReply("AccessDeniedException");
@@ -175,6 +183,38 @@ describe("Node.js's guide", { ...OPTIONS, concurrency: true }, () =>
             await reader.runs("first.mjs", edit(program, ['console.log("migrating")', "process.exit(9)"]), 9);
             assert.match(await reader.runs("first.mjs", program, 1), /FailedToAcquireLock/);
             assert.match(await reader.runs("first.mjs", edit(program, ["await strict", `await ${free}; await strict`])), /^migrating$/m);
+        });
+
+        test(`a lock is kept after an exception, unless the client is closed, ${hasAddon ? "with" : "without"} the addon`, async t =>
+        {
+            const reader = await follower(t, { hasAddon });
+            const start = block(guide, "createTable") + block(guide, "FailClosed").replace(/^await strict.*/m, "");
+            const work = block(guide, "const migration");
+            const failing = edit(work, ['console.log("migrating")', "missing()"]);
+
+            assert.match(await reader.runs("first.mjs", start + work), /^migrating$/m);
+            assert.match(await reader.runs("first.mjs", `${start} try { ${failing} } finally { await strict.close(); }`, 1), /ReferenceError/);
+            assert.match(await reader.runs("first.mjs", start + failing, 1), /ReferenceError/);
+            assert.match(await reader.runs("first.mjs", start + edit(work, ["30000", "0"]), 1), /FailedToAcquireLock/);
+        });
+
+        test(`the HTTP server answers through an outage, ${hasAddon ? "with" : "without"} the addon`, async t =>
+        {
+            const reader = await follower(t, { hasAddon });
+            const server = edit(block("docs/node-details.md", "createServer"), ['8080, "127.0.0.1"', `0, "127.0.0.1", async function() {
+                const get = async () => (await fetch("http://127.0.0.1:" + this.address().port)).status;
+
+                while (await get() !== 200); /* On a busy machine, a second may be too short. */
+                await dynamodb.listTables({});
+                console.log(await get(), await get());
+                process.exit();
+            }`]);
+
+            reader.outageAfter = "ListTables";
+            const output = await reader.runs("first.mjs", block(guide, "createTable") + server);
+
+            assert.match(output, /^503 503$/m);
+            assert.doesNotMatch(output, /Failed to acquire/);
         });
 
         test(`a failed release is repeated, but the work is not, ${hasAddon ? "with" : "without"} the addon`, async t =>
