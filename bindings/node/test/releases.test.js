@@ -307,8 +307,10 @@ testEachWay("no warning suggests breaking a lock whose release has met the next 
     await client.close();
     const said = warnings.filter(text => text.includes(way.table.lockTable)).join();
 
-    assert.match(said, way.hasLibrary ? /was not confirmed: .*next/ : /was not confirmed, but the lock is now free or has another holder/);
-    assert.doesNotMatch(said, /break|broken/);
+    /* The errors of a wrapper do not show that its SDK has retried. */
+    assert.match(said, way.hasLibrary ? /was not confirmed: .*next/
+        : way.connect === support.wrapper ? /had been broken/ : /was not confirmed, but the lock is now free or has another holder/);
+    assert.doesNotMatch(said, /ddblock break/);
 });
 
 testEachWay("a cancelled wait warns if it has acquired the lock and cannot release it", async (way, t) =>

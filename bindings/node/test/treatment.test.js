@@ -19,6 +19,7 @@ const KEY_TYPE = { wrong: ["string", "s", 83] };
 const ACQUISITION = {
     waitMs: { ...DURATION, withoutLibrary: "works" },
     takeOverWaitMs: { ...DURATION, withoutLibrary: "works" },
+    hardTimeoutMs: { value: 60000, off: Infinity, wrong: [NaN, "1", null], withoutLibrary: "works" },
     limit: { value: 2, off: 1, wrong: [1.5, "2", null], withoutLibrary: "warns" },
     data: { value: "address", off: "", wrong: [5, {}, null], withoutLibrary: "warns" },
     exclusive: { ...FLAG, withoutLibrary: "refused", needs: { limit: 2 } },
