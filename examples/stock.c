@@ -218,10 +218,11 @@ static bool is_temporary(ddblock_status status)
  * receipt makes it safe to try again after any error, even DDBLOCK_IN_DOUBT. */
 static ddblock_status serve_order(ddblock_client *client, const struct order *order)
 {
+    struct timespec delay = {.tv_sec = RETRY_MS / 1000, .tv_nsec = RETRY_MS % 1000 * 1000000L};
     ddblock_status status = try_order(client, order);
 
     while (is_temporary(status) && !ending) {
-        nanosleep(&(struct timespec){.tv_nsec = RETRY_MS * 1000000L}, NULL);
+        nanosleep(&delay, NULL);
         if (!ending) {
             status = try_order(client, order);
         }

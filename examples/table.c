@@ -12,6 +12,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+/* The library logs nothing unless the store has a log function. */
+static void on_log(void *user, ddblock_log_level level, const char *message)
+{
+    (void)user;
+    if (level <= DDBLOCK_LOG_WARNING) {
+        fprintf(stderr, "ddblock: %s\n", message);
+    }
+}
+
 /* If the process crashes, a fail-closed lock stays held until a person breaks it. */
 static ddblock_status use_fail_closed(ddblock_store *store, ddblock_error *error)
 {
@@ -104,6 +113,7 @@ int main(int argc, char **argv)
     table.region = "us-east-1";
     table.lock_table = "my-locks";
     table.partition_key = "mylocks";
+    table.log = on_log;
 
     ddblock_status status = ddblock_store_open_dynamodb(&table, &store, &error);
     if (status == DDBLOCK_OK) {

@@ -124,8 +124,8 @@ void job_on_events(struct job *job)
 /* True if there is time for a step before either lease may end. Never blocks. */
 static bool has_time(const struct job *job)
 {
-    return ddblock_lock_remaining_ms(job->first.handle) > JOB_PERIOD_MS &&
-           ddblock_lock_remaining_ms(job->second.handle) > JOB_PERIOD_MS;
+    return ddblock_lock_remaining_ms(job->first.handle) > JOB_STEP_MS &&
+           ddblock_lock_remaining_ms(job->second.handle) > JOB_STEP_MS;
 }
 
 void job_on_timer(struct job *job)

@@ -9,7 +9,10 @@
 #include <ddblock/ddblock.h>
 #include <stdbool.h>
 
-enum { JOB_PERIOD_MS = 50 };
+enum {
+    JOB_PERIOD_MS = 50, /* The time between two steps. */
+    JOB_STEP_MS = 50,   /* The longest that a step takes. It must be well below the lease. */
+};
 
 /* One lock, from the start of its acquisition until its handle is freed. */
 struct job_lock {

@@ -48,7 +48,8 @@ static bool add(struct event *event, const struct timeval *period)
 int main(int argc, char **argv)
 {
     struct program program = {.base = event_base_new()};
-    struct timeval period = {.tv_usec = JOB_PERIOD_MS * 1000};
+    struct timeval period = {.tv_sec = JOB_PERIOD_MS / 1000,
+                             .tv_usec = JOB_PERIOD_MS % 1000 * 1000};
     struct event *events[4] = {0};
     bool ready = job_open(&program.job, argc, argv);
     int rc = -1;

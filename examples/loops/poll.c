@@ -25,12 +25,14 @@ static int open_signals(void)
 
 static int open_timer(void)
 {
-    struct timespec period = {.tv_nsec = JOB_PERIOD_MS * 1000000L};
+    struct timespec period = {.tv_sec = JOB_PERIOD_MS / 1000,
+                              .tv_nsec = JOB_PERIOD_MS % 1000 * 1000000L};
     struct itimerspec spec = {.it_interval = period, .it_value = period};
     int fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
 
-    if (fd >= 0) {
-        (void)timerfd_settime(fd, 0, &spec, NULL);
+    if (fd >= 0 && timerfd_settime(fd, 0, &spec, NULL) != 0) {
+        (void)close(fd);
+        return -1;
     }
     return fd;
 }

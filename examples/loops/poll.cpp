@@ -20,7 +20,8 @@ using namespace std::chrono_literals;
 namespace
 {
 
-constexpr auto period = 50ms;
+constexpr std::chrono::milliseconds period = 50ms; /* the time between two steps */
+constexpr auto longest_step = 50ms;                /* must be well below the lease */
 
 /* One lock, from the start of its acquisition on. */
 struct guarded {
@@ -54,7 +55,8 @@ class job
     /* Does a step, if there is time for it before either lock may end. */
     void on_timer()
     {
-        if (stopping_ || first_.lock.remaining() <= period || second_.lock.remaining() <= period) {
+        if (stopping_ || first_.lock.remaining() <= longest_step ||
+            second_.lock.remaining() <= longest_step) {
             return;
         }
         /* Each write carries the tokens: see docs/fencing.md. */

@@ -10,6 +10,8 @@
 
 #include "job.h"
 
+static const uint64_t PERIOD_US = JOB_PERIOD_MS * UINT64_C(1000);
+
 static int on_locks(sd_event_source *source, int fd, uint32_t events, void *data)
 {
     struct job *job = data;
@@ -27,7 +29,7 @@ static int on_timer(sd_event_source *source, uint64_t due_us, void *data)
 
     (void)due_us;
     job_on_timer(job);
-    rc = sd_event_source_set_time_relative(source, JOB_PERIOD_MS * 1000);
+    rc = sd_event_source_set_time_relative(source, PERIOD_US);
     return rc < 0 ? rc : sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
 }
 
@@ -55,8 +57,8 @@ int main(int argc, char **argv)
     (void)sigprocmask(SIG_BLOCK, &set, NULL);
     if (rc >= 0 && job_open(&job, argc, argv) &&
         (rc = sd_event_add_io(event, NULL, job_fd(&job), EPOLLIN, on_locks, &job)) >= 0 &&
-        (rc = sd_event_add_time_relative(event, NULL, CLOCK_MONOTONIC, JOB_PERIOD_MS * 1000, 0,
-                                         on_timer, &job)) >= 0 &&
+        (rc = sd_event_add_time_relative(event, NULL, CLOCK_MONOTONIC, PERIOD_US, 0, on_timer,
+                                         &job)) >= 0 &&
         (rc = sd_event_add_signal(event, NULL, SIGINT, on_signal, &job)) >= 0 &&
         (rc = sd_event_add_signal(event, NULL, SIGTERM, on_signal, &job)) >= 0) {
         rc = sd_event_loop(event);
