@@ -11,6 +11,7 @@ wrap(unit_cli_replaced_lock_test acquisition_release_start ddblock_acquire_start
      ddblock_raise_token ddblock_show group_start_for_tool held_lock_release_exported question_ask)
 wrap(unit_cli_state_file_test mkdir)
 wrap(unit_net_curl_crowd_test poll)
+wrap(unit_net_curl_features_test curl_easy_setopt)
 wrap(unit_net_curl_names_test thread_start)
 wrap(unit_net_curl_pacing_test clock_now)
 wrap(unit_store_dynamodb_exchange_waits_test call_wait turnstile_enter)

@@ -11,7 +11,26 @@
 /* Sets an option, and clears ok if that fails or easy is NULL. The caller checks ok once, after the
  * last option. */
 #define HTTP_CURL_SET(ok, easy, option, value)                                                     \
-    ((ok) &= curl_easy_setopt((easy), (option), (value)) == CURLE_OK)
+    ((ok) &= http_curl_accepts(curl_easy_setopt((easy), (option), (value)), #option))
+
+/* True if the result of setting that option is CURLE_OK. The name must be a static string. */
+bool http_curl_accepts(CURLcode code, const char *option);
+
+/* Returns the name of an option that libcurl has refused to HTTP_CURL_SET because of the way it was
+ * built, or NULL if there was none. */
+const char *http_curl_missing_option(void);
+
+/* Sets an option that keeps libcurl from using a proxy. A libcurl without proxy support refuses it,
+ * but does not need it either. False if there is no memory. */
+bool http_curl_avoid_proxy(CURL *easy, CURLoption option, const char *value);
+
+/* True if libcurl was built without proxy support, and so connects directly whatever the
+ * environment says. Call it only for a handle that should use the environment's proxy. */
+bool http_curl_ignores_proxy(CURL *easy);
+
+/* Follows the server's name in a message, if a request could not be sent by such a libcurl. */
+#define HTTP_CURL_IGNORES_PROXY                                                                    \
+    " (this libcurl was built without proxy support, so it ignores the proxy in the environment)"
 
 /* Initialises libcurl, once in a process. If that fails, curl_easy_init() tries again. */
 void http_curl_init(void);

@@ -38,6 +38,11 @@ void transfer_fail_unsent(struct transfer *transfer)
     transfer->reply.message = "out of memory before the request was sent";
 }
 
+static const char *proxy_hint(const struct transfer *transfer)
+{
+    return http_curl_ignores_proxy(transfer->easy) ? HTTP_CURL_IGNORES_PROXY : PROXY_HINT;
+}
+
 /* Sets the reply's message. why is escaped, because it may come from libcurl and quote a hostile
  * server. */
 static void set_message(struct transfer *transfer, const char *what, const char *why)
@@ -51,7 +56,7 @@ static void set_message(struct transfer *transfer, const char *what, const char 
                    url.host, (unsigned)url.port);
     (void)text_escape(escaped, sizeof(escaped), bytes_from_string(why));
     (void)status_set(&transfer->error, transfer->reply.failure, "%s %s%s: %s%s", what, host,
-                     by_proxy ? PROXY_HINT : "", escaped,
+                     by_proxy ? proxy_hint(transfer) : "", escaped,
                      transfer->route.address == ROUTE_EXPIRED
                          ? " (at its last address, since DNS failed or was slow)"
                          : "");

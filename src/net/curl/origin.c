@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/status.h"
 #include "base/text.h"
+#include "net/curl/common.h"
 #include "net/curl/old.h"
 #include "net/proxy.h"
 
@@ -94,6 +95,23 @@ static enum router_source choose_source(const struct http_origin *origin)
     return http_curl_is_since(8, 20) ? ROUTER_BOOK_FIRST : ROUTER_BOOK;
 }
 
+/* Tries the options that depend on how libcurl was built. If one is missing, every request would
+ * fail as if memory had run out, and a wait would retry that for ever. */
+static ddblock_status check_libcurl(struct http_origin *origin, ddblock_error *error)
+{
+    CURL *easy = curl_easy_init();
+    bool ok = http_curl_restrict(easy) && http_curl_set_tls(easy, &origin->trust);
+
+    curl_easy_cleanup(easy);
+    if (!ok && http_curl_missing_option() != NULL) {
+        return status_set(error, DDBLOCK_INVALID,
+                          "this libcurl does not support %s: use one that was built with HTTP, and "
+                          "with OpenSSL or GnuTLS",
+                          http_curl_missing_option());
+    }
+    return DDBLOCK_OK;
+}
+
 ddblock_status http_origin_init(struct http_origin *origin, const struct http_curl_options *options,
                                 const struct http_origin *model, struct waker *waker,
                                 ddblock_error *error)
@@ -117,7 +135,7 @@ ddblock_status http_origin_init(struct http_origin *origin, const struct http_cu
     if (!has_trust || !http_curl_sockets_init(&origin->sockets, sockets_max)) {
         return status_set(error, DDBLOCK_NO_MEMORY, "out of memory for libcurl");
     }
-    return DDBLOCK_OK;
+    return model == NULL ? check_libcurl(origin, error) : DDBLOCK_OK;
 }
 
 void http_origin_finish(struct http_origin *origin, bool forked)

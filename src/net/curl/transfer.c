@@ -136,7 +136,7 @@ static bool set_connection(CURL *easy, struct http_origin *origin)
     bool ok = true;
 
     if (origin->proxy_exemptions == NULL) {
-        HTTP_CURL_SET(ok, easy, CURLOPT_NOPROXY, "*");
+        ok &= http_curl_avoid_proxy(easy, CURLOPT_NOPROXY, "*");
     }
     HTTP_CURL_SET(ok, easy, CURLOPT_TCP_KEEPALIVE, 1L);
     HTTP_CURL_SET(ok, easy, CURLOPT_MAXAGE_CONN, (long)HTTP_CURL_IDLE_MAX_S);
