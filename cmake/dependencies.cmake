@@ -13,7 +13,17 @@ if(DDBLOCK_LINK_CURL) # An including project may have defined these targets alre
         find_package(OpenSSL 3.0 REQUIRED)
     endif()
     if(NOT TARGET CURL::libcurl)
-        find_package(CURL 7.74 REQUIRED)
+        # A package may accept only requests for its own major version, as Conan's does, so we check the version
+        # ourselves. FindCURL reports it in CURL_VERSION_STRING, and a package in CURL_VERSION.
+        unset(CURL_VERSION)
+        unset(CURL_VERSION_STRING)
+        find_package(CURL REQUIRED)
+        foreach(curl_version ${CURL_VERSION} ${CURL_VERSION_STRING})
+            if(curl_version VERSION_LESS 7.74)
+                message(FATAL_ERROR "ddblock needs libcurl 7.74 or later, but CMake has found ${curl_version}. \
+Set CMAKE_PREFIX_PATH to a newer one, and use a new build directory.")
+            endif()
+        endforeach()
     endif()
     set(packages CURL::libcurl OpenSSL::SSL)
     if(TARGET OpenSSL::Crypto) # otherwise the project's own OpenSSL::SSL has to include it
