@@ -218,6 +218,18 @@ test("a takeover without a reply is an outage", async () =>
     assert.strictEqual((await table.acquire({ hardTimeoutMs: 5000 }, 5000)).status, "UNAVAILABLE");
 });
 
+test("if an outage begins while a fail-closed lock is busy, the error names both, and says that the lock may stay held", async () =>
+{
+    const table = new Table(true);
+
+    table.giveToAlice("a");
+    table.replyMs = () => (table.sent.length === 1 ? REPLY_MS : Infinity);
+    const { status, tookMs, error } = await table.acquire();
+
+    assert.deepStrictEqual([status, tookMs, error.originalError?.status], ["NOT_ACQUIRED", 1000, "UNAVAILABLE"]);
+    assert.match(error.message, MAY_STAY_HELD);
+});
+
 test("conflicts that last until the hard timeout are named as the cause", async () =>
 {
     const conflict = { code: "TransactionConflictException", statusCode: 400 };

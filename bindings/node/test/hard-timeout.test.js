@@ -81,6 +81,16 @@ for (const kind of ["failOpen", "failClosed"])
     });
 }
 
+testEachWay("the error for a busy fail-closed lock says if a later write without a reply may have acquired it", async (way, t) =>
+{
+    let writes = 0;
+    const { endpoint, thaw } = await freezer(t, operation => operation !== "GetItem" && ++writes > 1);
+
+    await way.failClosed().acquireLock("a");
+    await assert.rejects(way.failClosed({ dynamodb: way.connect(endpoint) }).acquireLock("a", HARD).finally(thaw),
+        { code: "FailedToAcquireLock", message: MAY_STAY_HELD });
+});
+
 testEachWay("a signal's reason comes by the hard timeout, and the clean-up continues after close()", async (way, t) =>
 {
     const stop = new AbortController();

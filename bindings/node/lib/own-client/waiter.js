@@ -224,9 +224,9 @@ class Waiter
     errorAtDeadline(deadline)
     {
         const mayStayHeld = this.#mayBeStuck || (this.#failsClosed && this.#isSending);
-        const error = this.#watch?.looksBusy ? this.#busyError()
-            : deadline.errorFor("the client in \"dynamodb\" has not answered. DynamoDB may be unreachable or throttling, " +
-                "or the credentials may be slow to load");
+        const outage = deadline.errorFor("the client in \"dynamodb\" has not answered. DynamoDB may be unreachable or throttling, " +
+            "or the credentials may be slow to load");
+        const error = this.#watch?.looksBusy ? this.#busyError(this.#isSending ? outage : undefined) : outage;
 
         if (mayStayHeld && this.#isCancelled) /* The program gets the reason for that instead of this error. */
         {
