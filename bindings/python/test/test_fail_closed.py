@@ -92,22 +92,40 @@ def test_a_hung_handler_does_not_keep_an_exception_in_the_block(
     hung_handler.check_still_hangs()
 
 
-def test_a_hung_handler_blocks_no_loop_even_if_no_thread_can_start(
-    closed_table: Store, hung_handler: HungHandler, monkeypatch: pytest.MonkeyPatch
+def test_a_hung_handler_blocks_no_loop_after_the_store_has_closed(
+    closed: Store, hung_handler: HungHandler
 ) -> None:
     async def work() -> None:
-        async with closed_table.lock("a"):
-            break_lock(closed_table, "a")
-            monkeypatch.setattr("ddblock._callbacks.start_named_thread", refuse)
+        async with closed.lock("a"):
+            closed.close()
+            logging.getLogger("ddblock").setLevel("INFO")
             raise KeyError
+
+    with pytest.raises(KeyError):
+        asyncio.run(work())
+    hung_handler.check_still_hangs()
+
+
+@pytest.mark.parametrize("hold", DECORATORS, ids=str)
+def test_without_a_thread_the_caller_logs_unless_it_runs_a_loop(
+    hold: Form,
+    closed_table: Store,
+    caplog: pytest.LogCaptureFixture,
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def work(_: object) -> None:
+        break_lock(closed_table, "m")
+        monkeypatch.setattr("ddblock._callbacks.start_named_thread", refuse)
+        raise KeyError
 
     def refuse(*_: object) -> None:
         raise ddblock._threads.NoThread
 
     with pytest.raises(KeyError):
-        asyncio.run(work())
-    assert not hung_handler.began.is_set()
-    hung_handler.recovered.set()
+        hold(closed_table, work)
+    assert len(caplog.records) == (0 if "async" in str(hold) else 1)
+    closed_table.close()
+    assert len(caplog.records) == 1
 
 
 @pytest.mark.parametrize("call", ["group.try_acquire()", "asyncio.run(group.try_acquire_async())"])
