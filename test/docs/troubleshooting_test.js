@@ -176,6 +176,29 @@ thread.start()
 began.wait()
 ${lastLine}`;
 
+/* A Python program that prints the error of an acquisition with this hard timeout. */
+const withHardTimeout = seconds => `
+import sys, ddblock
+
+try:
+    with ddblock.dynamodb(sys.argv[1]).lock("job", hard_timeout=${seconds}):
+        print("acquired")
+except ddblock.Error as error:
+    print(error)`;
+
+/* A Python program that releases a fail-closed lock after another store has acquired it. */
+const RELEASE_AFTER_NEXT_HOLDER = `
+import sys, ddblock
+
+first, second = (ddblock.dynamodb(sys.argv[1], fail_closed=True, owner=owner) for owner in ("first", "second"))
+held = first.lock("job").acquire()
+second.break_lock(second.show("job"))
+with second.lock("job"):
+    try:
+        held.release()
+    except ddblock.Error:
+        print("holder:", second.show("job").owner)`;
+
 /* Returns what a run says with the first of these AWS configuration files, and checks that it is silent with the second. */
 async function withProfile(table, t, broken, corrected, more = {})
 {
@@ -234,7 +257,7 @@ const TROUBLES = {
 
         return program.finish("release", "INVALID");
     },
-    async "there was no reply"(table)
+    async "may or may not be released"(table)
     {
         const program = await table.cutOffProgram();
 
@@ -438,6 +461,36 @@ const TROUBLES = {
         await table.runs("--fail-closed --no-wait");
         return output;
     },
+    async "release not confirmed"(table)
+    {
+        let deletions = 0; /* The first one breaks the lock, and the second is the release. */
+
+        table.refusal = ({ Key, ConditionExpression }) =>
+            Key && ConditionExpression && ++deletions === 2 ? { status: 500, body: "{}" } : undefined;
+        const output = await table.python(RELEASE_AFTER_NEXT_HOLDER);
+
+        assert.match(output, /^holder: second$/m);
+        return output;
+    },
+    async "was not released"(table)
+    {
+        const output = await table.says("run --fail-closed --keep-on-failure job -- false");
+
+        assert.match(await table.says("show job"), /held, fails closed/);
+        await table.says("break --yes job");
+        await table.runs("--fail-closed --no-wait");
+        return output;
+    },
+    async "before the hard timeout"(table)
+    {
+        table.refusal = () => setTimeout(5000);
+        const output = await table.python(withHardTimeout(3));
+
+        table.refusal = undefined;
+        assert.strictEqual(await table.python(withHardTimeout(60)), "acquired\n");
+        return output;
+    },
+    "has already passed": table => table.python(withHardTimeout(0)),
     async "Python is exiting"(table)
     {
         const output = await table.python(withDaemonThread(""));
