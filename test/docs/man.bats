@@ -66,6 +66,27 @@ same() {
     [[ $(mandoc -T html "$MAN/ddblock.1" | tr -s ' \n' ' ') == *"region. The default is "*AWS_DEFAULT_REGION* ]]
 }
 
+@test "the examples of ddblock-run(1) run their commands" {
+    local name line
+    cd "$BATS_TEST_TMPDIR"
+    mkdir bin
+    ln -s "$DDBLOCK" bin/ddblock
+    printf '#!/bin/sh\ntouch ran\n[ "$0" != ./step ]\n' >work # a failed step ends its loop
+    chmod +x work
+    sed -n 's/--table/--file/g; s/^\.Dl \$ //p' "$MAN/ddblock-run.1" >examples
+    [ "$(wc -l <examples)" -ge 15 ]
+    grep -oP '\./\K[a-z.]+' examples | sort -u | while read -r name; do
+        ln -s work "$name"
+    done
+    while read -r line; do
+        echo "$line"
+        [[ $line == *--again* ]] || rm -f locks locks-* # --again needs an earlier run
+        [[ $line != *--again* ]] || "$DDBLOCK" run --file locks --every 1d report -- true
+        PATH=$PWD/bin:$PATH timeout 20 sh -c "$line" </dev/null
+        rm ran
+    done <examples
+}
+
 @test "every command has a page, and every page a subject" {
     local command
     for command in $(commands); do
