@@ -4,7 +4,6 @@
 "use strict";
 
 const assert = require("assert");
-const crypto = require("crypto");
 const { once } = require("events");
 const fs = require("fs");
 const http = require("http");
@@ -14,103 +13,21 @@ const path = require("path");
 const { describe, test } = require("node:test");
 const { setTimeout } = require("timers/promises");
 
-const { Actor } = require("../languages/actor");
-const { makeCertificate } = require("../support/certificate");
-const { BUILD, DDBLOCK, RELEASE_BUILD, ROOT, start, wallClockAhead } = require("../support/tool");
-const { errorReply, tap } = require("../support/wiretap");
+const { ROOT, start, wallClockAhead } = require("../support/tool");
+const { errorReply } = require("../support/wiretap");
+const { ENDPOINT, commitSays, newTable, outage, startPrivateFront, wordsOf } = require("./troubled_table");
 
-const ENDPOINT = process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT;
 const PAGE = fs.readFileSync(path.join(ROOT, "docs/troubleshooting.md"), "utf8");
 /* In a message, "…" stands for any text. */
 const MESSAGES = [...PAGE.matchAll(/^### `(.*)`$/gm)].map(match => match[1]);
 /* A daily schedule whose latest time was some hours ago. */
 const dueHoursAgo = hours => `--schedule 'CRON_TZ=UTC 0 ${new Date(Date.now() - hours * 3600000).getUTCHours()} * * *'`;
 const DAILY = dueHoursAgo(12);
-const wordsOf = line => line.match(/'.*?'|\S+/g).map(word => word.replaceAll("'", ""));
-
-const commitSays = async (words, env) => (await start(path.join(BUILD, "examples/docs_commit"), words, { env }).ended).output;
 
 /* The variables that set the tool's wall clock to this time. */
 function clockAt(time)
 {
     return wallClockAhead(Math.ceil((Date.parse(time) - Date.now()) / 1000));
-}
-
-/* A new table behind a proxy. While "refusal" is set, the proxy answers with what that function returns, if anything. */
-async function newTable(t, endpoint = ENDPOINT)
-{
-    const name = `trouble-${crypto.randomUUID()}`;
-    const table = { name };
-    const { env } = await tap(t, endpoint, async (_, parameters, send) => await table.refusal?.(parameters) ?? send(parameters));
-
-    table.key = env.AWS_ACCESS_KEY_ID;
-    table.start = (line, variables) =>
-        start(DDBLOCK, wordsOf(line), { env: { ...env, DDBLOCK_TABLE: name, ...variables }, stdio: "pipe" });
-    table.says = async (line, variables) => (await table.start(line, variables).ended).output;
-    table.runs = async options => assert.match(await table.says(`run ${options} job -- echo ran`), /^ran$/m);
-    /* Starts a job that runs until its standard input is closed. */
-    table.hold = async (options, command = "cat") =>
-    {
-        const holder = table.start(`run ${options} job -- ${command}`);
-
-        t.after(() => holder.kill());
-        holder.stdin.write("started\n");
-        await once(holder.stdout, "data");
-        return holder;
-    };
-    table.crash = async options =>
-    {
-        const holder = await table.hold(options);
-
-        holder.kill("SIGKILL");
-        await holder.ended;
-    };
-    /* Starts a C program whose table stops working once it has the lock. */
-    table.cutOffProgram = async options =>
-    {
-        const program = new Actor(t, "C", ["job"], { ...env, table: name, lease: 6000, ...options });
-
-        await program.held();
-        table.refusal = () => ({ status: 500, body: "{}" });
-        return program;
-    };
-    table.python = async source => (await start(path.join(ROOT, "build/venv/test/bin/python"), ["-c", source, name],
-        { env: { ...env, PYTHONPATH: path.join(RELEASE_BUILD, "bindings/python") } }).ended).output;
-    table.commit = json => commitSays([name, json], env);
-    /* Commits a valid Put, but with these changes. */
-    table.put = changes =>
-        table.commit(JSON.stringify({ TransactItems: [{ Put: { TableName: name, Item: { id: { S: "data" } }, ...changes } }] }));
-    /* Commits that Put, and gives its attempts these replies. */
-    table.putWithReplies = (...replies) =>
-    {
-        table.refusal = parameters => parameters.TransactItems && replies.shift();
-        return table.put();
-    };
-    /* Repeats a command until its output matches. */
-    table.saysSoon = async (line, pattern) =>
-    {
-        let output;
-
-        while (!pattern.test(output = await table.says(line)))
-        {
-            await setTimeout(200, null, { signal: t.signal });
-        }
-        return output;
-    };
-    await table.says(`table create ${name}`);
-    return table;
-}
-
-/* Returns the log of a job that ignores SIGTERM, and whose table stops working. */
-async function outage(table)
-{
-    const holder = await table.hold("--lease 5s", "env --ignore-signal=TERM cat");
-
-    table.refusal = () => ({ status: 500, body: "{}" });
-    const { status, output } = await holder.ended;
-
-    assert.strictEqual(status, 76);
-    return output;
 }
 
 /* Sends the request that the page's "aws dynamodb delete-item" stands for, and returns the reply's body. */
@@ -128,17 +45,6 @@ function deleteItem(table)
     return start("curl", ["-sS", "--noproxy", "*", "--aws-sigv4", "aws:amz:us-east-1:dynamodb", "-u", "test:test",
         "-H", "X-Amz-Target: DynamoDB_20120810.DeleteItem", "-H", "Content-Type: application/x-amz-json-1.0",
         "-d", body, `${ENDPOINT}/`]).ended.then(({ output }) => output);
-}
-
-/* Starts a TLS front for the emulator, with a self-signed certificate. Returns its endpoint and that certificate's file. */
-async function startPrivateFront(t)
-{
-    const caFile = makeCertificate().file;
-    const keys = JSON.stringify({ test: { secret: "test" } });
-    const front = start(process.execPath, [path.join(ROOT, "test/support/signature-front.js"), ENDPOINT, keys, caFile], { stdio: "pipe" });
-
-    t.after(() => front.kill());
-    return { endpoint: `https://127.0.0.1:${Number(await once(front.stdout, "data"))}`, caFile };
 }
 
 /* A Python program whose session cannot renew its credentials, which last for this many seconds. */
