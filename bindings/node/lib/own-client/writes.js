@@ -6,10 +6,17 @@ const { isDeepStrictEqual } = require("util");
 
 /** @typedef {import("../implementation.js").Settings} Settings */
 
+/** Only a binary key needs the slow comparison. In an outage, many writes can be waiting.
+ * @type {(a: unknown, b: unknown) => boolean} */
+function isSameKey(a, b)
+{
+    return a === b || (typeof a === "object" && isDeepStrictEqual(a, b));
+}
+
 /** @type {(a: Settings, b: Settings) => boolean} */
 function isSameLock(a, b)
 {
-    return isDeepStrictEqual([a.partitionID, a.sortID], [b.partitionID, b.sortID]);
+    return isSameKey(a.partitionID, b.partitionID) && isSameKey(a.sortID, b.sortID);
 }
 
 /* An acquisition or a release. If an acquisition succeeds too late, this also covers the release that undoes it. */
