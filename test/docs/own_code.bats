@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
-# own_code.bats - the recipes of waiting.md, in each language.
+# own_code.bats - programs that need their answer on time: the example of waiting.md, and four recipes that cancel the
+# acquisition instead. The manual had those before there was a hard timeout, so users may have copied them.
 
 load helpers
 
@@ -55,12 +56,25 @@ keeps_deadline() {
     wait_until is_given_back
 }
 
+python_recipe() {
+    cat <<'PYTHON'
+import asyncio
+
+
+async def handle(locks, order):
+    lock = locks.lock(order, timeout=0.8, fair=True)
+    async with asyncio.timeout(1) as deadline, lock as held:  # raises NotAcquired or TimeoutError
+        deadline.reschedule(None)  # the deadline is for the wait, not the work
+        await ship(order, held.token)
+PYTHON
+}
+
 # On a busy machine even a free lock can miss the deadline, so each program tries "free" until it has it.
 
-@test "waiting.md: Python, whose work may outlast the deadline" {
+@test "cancelling: Python, whose work may outlast the deadline" {
     cat >program.py <<PYTHON
 import contextlib, time, ddblock
-$(block docs/waiting.md handle python)
+$(python_recipe)
 async def ship(order, token):
     await asyncio.sleep(1.5)
     print("token", token)
@@ -82,10 +96,10 @@ PYTHON
 }
 
 # With this lease, 12 s of work earn a pause of 1.25 s for others, which is longer than the deadline.
-@test "waiting.md: a lock's only user meets the deadline with a long lease" {
+@test "cancelling: a lock's only user meets the deadline with a long lease" {
     "$PYTHON" - <<PYTHON
 import ddblock
-$(block docs/waiting.md handle python)
+$(python_recipe)
 async def ship(order, token):
     await asyncio.sleep(12.5 if token == 1 else 0)
 locks = ddblock.memory(lease=40)
@@ -94,10 +108,22 @@ for _ in range(2):
 PYTHON
 }
 
-@test "waiting.md: Node.js" {
+@test "cancelling: Node.js" {
     cat >program.mjs <<JS
 import { FailOpen } from "ddblock";
-$(block docs/waiting.md race js)
+import { once } from "node:events";
+
+async function acquireOnTime(client, id) {
+    const signal = AbortSignal.timeout(1000);
+    const deadline = once(signal, "abort").then(() => signal.throwIfAborted()); // a TimeoutError
+    const acquiring = client.acquireLock(id, { waitMs: 800, fair: true, signal });
+    try {
+        return await Promise.race([acquiring, deadline]);
+    } catch (error) {
+        acquiring.then(lock => lock.release()).catch(() => {}); // in case it came at the last moment
+        throw error;
+    }
+}
 const client = new FailOpen({ dynamodb: {}, lockTable: "locks", partitionKey: "id", leaseDurationMs: 10000, heartbeatPeriodMs: 3000 });
 let lock;
 while (!lock) {
@@ -111,9 +137,32 @@ JS
     keeps_deadline node program.mjs
 }
 
-@test "waiting.md: C" {
+@test "cancelling: C" {
     cat >program.c <<C
-$(block docs/waiting.md acquire_on_time c)
+#include <ddblock/ddblock.h>
+
+/* Returns DDBLOCK_NOT_ACQUIRED for a busy lock, and DDBLOCK_PENDING at the deadline. */
+ddblock_status acquire_on_time(ddblock_client *client, const ddblock_id *id,
+                               ddblock_lock **ret_lock, ddblock_error *error)
+{
+    ddblock_acquire_options options;
+    ddblock_lock *lock = NULL;
+    ddblock_status status;
+
+    ddblock_acquire_options_init(&options);
+    options.wait_ms = 800;
+    options.fair = 1;
+    status = ddblock_acquire_start(client, id, &options, &lock, error);
+    if (status == DDBLOCK_OK) {
+        status = ddblock_acquire_wait(lock, 1000, error);
+    }
+    if (status == DDBLOCK_OK) {
+        *ret_lock = lock;
+    } else {
+        (void)ddblock_release_within(lock, 0, NULL); /* cancels, and does not wait */
+    }
+    return status;
+}
 #include <stdio.h>
 #include <time.h>
 #include <unistd.h>
@@ -145,9 +194,17 @@ C
     keeps_deadline ./program
 }
 
-@test "waiting.md: C++" {
+@test "cancelling: C++" {
     cat >program.cpp <<CPP
-$(block docs/waiting.md acquire_on_time cpp)
+#include <ddblock/ddblock.hpp>
+
+ddblock::lock acquire_on_time(ddblock::client &client, const ddblock::id &id)
+{
+    using namespace std::chrono_literals;
+    auto lock = client.acquire_start(id, ddblock::acquire_options().within(800ms).fairly());
+    lock.acquire_wait(1s); // throws DDBLOCK_NOT_ACQUIRED, or DDBLOCK_PENDING at the deadline
+    return lock;
+}
 #include <iostream>
 #include <unistd.h>
 int main()
@@ -172,4 +229,20 @@ int main()
 CPP
     compile c++ program.cpp
     keeps_deadline ./program
+}
+
+@test "waiting.md: a hard timeout" {
+    cat >program.py <<PYTHON
+import time, ddblock
+$(block docs/waiting.md hard_timeout python)
+def ship(order, token):
+    print("token", token)
+while handle("free") != 200:
+    pass
+start = time.monotonic()
+status = handle("stuck")
+print("late", int(time.monotonic() - start) if status == 503 else status)
+time.sleep(600)
+PYTHON
+    keeps_deadline "$PYTHON" -u program.py
 }

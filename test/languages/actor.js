@@ -2,8 +2,8 @@
  *
  * A driver gets the names of its locks as arguments, and its options in the environment: file or table,
  * partition_key, owner, fail_closed, limit, exclusive, fair, keep_trying (C and C++), and in milliseconds lease,
- * heartbeat, poll, once_per and wait, which may also be "forever". An option that is missing has the language's
- * default. A driver prints
+ * heartbeat, poll, once_per, hard_timeout (not the tool) and wait, which may also be "forever". An option that is
+ * missing has the language's default. A driver prints
  *
  *     held TOKEN SLOT                  when it has the locks
  *     lost                             when it learns that it has lost the first; the tool ends instead

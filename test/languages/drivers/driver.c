@@ -55,6 +55,7 @@ static ddblock_status acquire(ddblock_client *client, const ddblock_id *ids, siz
 
     ddblock_acquire_options_init(&options);
     options.wait_ms = number("wait", options.wait_ms);
+    options.hard_timeout_ms = number("hard_timeout", options.hard_timeout_ms);
     options.once_per_ms = number("once_per", 0);
     options.limit = number("limit", 1);
     options.exclusive = number("exclusive", 0);

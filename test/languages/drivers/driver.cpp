@@ -65,6 +65,9 @@ ddblock::acquire_options acquire_options()
     if (auto wait = number("wait")) {
         options.within(milliseconds(*wait));
     }
+    if (auto time = number("hard_timeout")) {
+        options.hard_timeout(milliseconds(*time));
+    }
     if (auto period = number("once_per")) {
         options.once_per(milliseconds(*period));
     }

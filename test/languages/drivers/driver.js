@@ -89,7 +89,7 @@ async function hold(names)
 {
     const client = openClient();
     const options = {
-        ...given({ waitMs: "wait", oncePerMs: "once_per", limit: "limit" }),
+        ...given({ waitMs: "wait", hardTimeoutMs: "hard_timeout", oncePerMs: "once_per", limit: "limit" }),
         ...given({ exclusive: "exclusive", fair: "fair" }, Boolean)
     };
 

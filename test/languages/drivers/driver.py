@@ -72,6 +72,7 @@ def hold(names: list[str]) -> None:
     store = open_store()
     options = {
         "timeout": seconds("wait"),
+        "hard_timeout": seconds("hard_timeout"),
         "once_per": seconds("once_per"),
         "limit": int(SETTINGS.get("limit", 1)),
         "exclusive": "exclusive" in SETTINGS,
