@@ -14,7 +14,7 @@ const ON_TABLE = { languages, stores: ["table"] };
 const HARD = { hard_timeout: 4000 };
 const CLOSED = { fail_closed: 1, lease: undefined, heartbeat: undefined, poll: undefined };
 
-/* Returns the option for an actor whose chosen requests are applied, but are answered only after it has ended. */
+/* Returns the option for an actor whose chosen requests are applied, but are never answered. */
 function withoutReplies(stage, isChosen)
 {
     return stage.through(async (operation, parameters, send) =>
@@ -61,10 +61,11 @@ scenario("the error names a fail-closed lock whose reply was lost, and the exit 
 
 scenario("the error says that a group's fail-closed lock may stay held", ON_TABLE, async (stage, language) =>
 {
-    const proxy = await withoutReplies(stage, operation => operation === "DeleteItem");
+    let releases = 0;
+    const proxy = await withoutReplies(stage, operation => operation === "DeleteItem" && ++releases <= 2);
 
     await stage.holder("C", CLOSED);
     const waiter = stage.start(language, { ...HARD, ...CLOSED, ...proxy, wait: 0, locks: ["a", "lock"] });
 
-    assert.match(await waiter.refused("NOT_ACQUIRED"), /fail-closed.*break/);
+    assert.match(await waiter.refused("NOT_ACQUIRED"), /may have acquired.*fail-closed/);
 });

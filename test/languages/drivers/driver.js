@@ -104,10 +104,13 @@ async function hold(names)
     await Promise.all(locks.map(lock => lock.release()));
 }
 
-/* A refusal has the npm package's fixed message. The error that caused it names the holder. */
+/* A refusal has the npm package's fixed message. The error that caused it names the holder. Only with a hard timeout
+ * can a warning follow that fixed message. */
 function explanation(error)
 {
-    return (error.originalError ?? error).message;
+    const cause = (error.originalError ?? error).message;
+
+    return process.env.hard_timeout ? `${cause}: ${error.message}` : cause;
 }
 
 hold(process.argv.slice(isFallback ? 3 : 2)).catch(error => (error === WORK_FAILED ? undefined : error)).then(error =>
