@@ -230,6 +230,18 @@ test("if an outage begins while a fail-closed lock is busy, the error names both
     assert.match(error.message, MAY_STAY_HELD);
 });
 
+test("a lock is not busy while a failed group waits for a heartbeat before it can release that lock", async () =>
+{
+    const table = new Table(false, { heartbeatPeriodMs: 500 });
+
+    table.giveToAlice("b");
+    table.replyMs = method => (method === "put" && table.clock.nowMs > 500 ? 2000 : REPLY_MS);
+    assert.strictEqual((await table.outcomeOf(table.client.acquireLocks(["a", "b"], HARD))).status, "NOT_ACQUIRED");
+    assert.strictEqual((await table.acquire()).status, "UNAVAILABLE");
+    table.replyMs = () => REPLY_MS;
+    assert.strictEqual((await table.acquire({ ...HARD, waitMs: 0 })).status, "OK");
+});
+
 test("conflicts that last until the hard timeout are named as the cause", async () =>
 {
     const conflict = { code: "TransactionConflictException", statusCode: 400 };

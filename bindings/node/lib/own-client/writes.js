@@ -28,12 +28,12 @@ class Write
     /** @type {(() => void)[]} */
     #listeners = [];
 
-    /** @param {Set<Write>} open @param {Settings} config @param {Buffer | undefined} guid */
-    constructor(open, config, guid)
+    /** @param {Set<Write>} open @param {Settings} config @param {(Buffer | undefined)[]} guids */
+    constructor(open, config, guids)
     {
         this.#open = open.add(this);
         this.config = config;
-        this.guid = guid;
+        this.guids = guids;
     }
 
     /** @returns {boolean} */
@@ -57,7 +57,7 @@ class Write
     /** @param {{ guid?: unknown }} item */
     hasWritten({ guid })
     {
-        return ArrayBuffer.isView(guid) && Boolean(this.guid?.equals(/** @type {Uint8Array} */ (guid)));
+        return ArrayBuffer.isView(guid) && this.guids.some(own => own?.equals(/** @type {Uint8Array} */ (guid)));
     }
 }
 
@@ -69,10 +69,10 @@ class Writes
     /** @type {Set<Watch>} */
     watches = new Set();
 
-    /** @param {Settings} config @param {Buffer | undefined} guid */
-    begin(config, guid)
+    /** @param {Settings} config @param {(Buffer | undefined)[]} guids those that the item may have until the write has ended */
+    begin(config, ...guids)
     {
-        const write = new Write(this.open, config, guid);
+        const write = new Write(this.open, config, guids);
 
         this.watches.forEach(watch => watch.note(write));
         return write;
