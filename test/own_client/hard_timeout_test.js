@@ -242,6 +242,17 @@ test("a lock is not busy while a failed group waits for a heartbeat before it ca
     assert.strictEqual((await table.acquire({ ...HARD, waitMs: 0 })).status, "OK");
 });
 
+test("nor is it busy while the heartbeat of a group's lost lock has no reply", async () =>
+{
+    const table = new Table(false, { heartbeatPeriodMs: 500 });
+
+    table.giveToAlice("b", { leaseDurationMs: 60000 });
+    table.replyMs = method => (method === "put" && table.clock.nowMs > 500 && table.clock.nowMs < 1000 ? 6000 : REPLY_MS);
+    assert.strictEqual((await table.outcomeOf(table.client.acquireLocks(["a", "b"], { hardTimeoutMs: 5000 }), 5000)).status, "LOST");
+    assert.strictEqual((await table.acquire()).status, "UNAVAILABLE");
+    assert.strictEqual((await table.acquire({ ...HARD, waitMs: 0 })).status, "OK");
+});
+
 test("conflicts that last until the hard timeout are named as the cause", async () =>
 {
     const conflict = { code: "TransactionConflictException", statusCode: 400 };
