@@ -253,6 +253,16 @@ test("nor is it busy while the heartbeat of a group's lost lock has no reply", a
     assert.strictEqual((await table.acquire({ ...HARD, waitMs: 0 })).status, "OK");
 });
 
+test("nor is it busy if an earlier call's lock came and went during a slow read", async () =>
+{
+    const table = new Table(false);
+
+    /* The requests are the first call's read, the second's read, and then the first's acquisition and release. */
+    table.replyMs = () => [REPLY_MS, 400, 100][table.sent.length - 1] ?? REPLY_MS;
+    table.client.acquireLock("a", { hardTimeoutMs: 50 }, () => {});
+    assert.strictEqual((await table.acquire({ ...HARD, waitMs: 0 })).status, "OK");
+});
+
 test("conflicts that last until the hard timeout are named as the cause", async () =>
 {
     const conflict = { code: "TransactionConflictException", statusCode: 400 };

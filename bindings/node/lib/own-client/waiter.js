@@ -333,11 +333,14 @@ class Waiter
         const config = this.#config;
         const isLastTry = this.#hadLastTry && waitOn === undefined;
 
-        if (!this.#failsClosed)
+        if (this.#failsClosed)
         {
-            this.#watch?.sawFree(); /* It is free, or its lease is over. */
+            this.#watch?.restart();
         }
-        this.#watch?.restart();
+        else /* It is free, or its lease is over. Any write since that was read can make this one fail. */
+        {
+            this.#watch?.sawFree();
+        }
         const write = this.#writes.begin(config, config.guid);
 
         this.#send(answered => config.dynamodb.put(requests.acquire(config, config.guid, before), answered), (error, _, sentMs) =>
