@@ -187,14 +187,14 @@ static bool draw(const struct watch *watch)
     return true;
 }
 
-/* Draws the screen. In the background it stops the process instead, as the terminal would if we had
- * not blocked SIGTTOU (POSIX, "Terminal Access Control"). Returns false if the terminal cannot be
- * written, or if no shell is left that could move us to the foreground. */
+/* Draws the screen. If we were continued in the background, it stops the process instead, as the
+ * terminal would when we set its modes, had we not blocked SIGTTOU (POSIX, "Terminal Access
+ * Control"). Losing the foreground is no reason to stop: a "ddblock run" in the same script gives
+ * it to its command. Returns false if writing to the terminal fails. */
 static bool draw_or_stop(const struct watch *watch)
 {
-    if (screen_is_in_background()) {
-        screen_leave();
-        return events_stop_self(SIGTTOU);
+    if (!screen_is_taken() && screen_is_in_background() && events_stop_self(SIGTTOU)) {
+        return true;
     }
     screen_enter();
     return draw(watch);
@@ -232,6 +232,9 @@ static int show_changes(struct watch *watch)
 {
     int status = -1;
 
+    if (!watch->lines) {
+        screen_enter();
+    }
     while (status < 0) {
         take_snapshot(watch);
         check_silence(watch);

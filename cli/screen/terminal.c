@@ -52,6 +52,11 @@ bool screen_is_in_background(void)
     return foreground > 0 && foreground != getpgrp();
 }
 
+bool screen_is_taken(void)
+{
+    return is_taken != 0;
+}
+
 /* True if the shell has taken the terminal back and set its own modes, which must then stay. That
  * happens after SIGSTOP, which gives us no chance to leave the screen first. */
 static bool has_others_modes(void)

@@ -26,6 +26,9 @@ bool screen_has_utf8(void);
  * done. If the program crashes, the terminal is restored first. */
 void screen_enter(void);
 
+/* True from screen_enter until screen_leave. */
+bool screen_is_taken(void);
+
 /* Restores the terminal, if screen_enter was called. */
 void screen_leave(void);
 
