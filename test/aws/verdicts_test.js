@@ -131,6 +131,9 @@ test("without DescribeTable, a wrong type for a string key is still only a note 
     table.denies = operation => operation === "DescribeTable";
     assert.match(await table.doctor(0, "--partition-key id:N"), /keys: locks with these options fail/);
     await table.check(78, "--partition-key id:N");
+    /* A policy's dynamodb:LeadingKeys denies the test item's number before DynamoDB can reject its type. */
+    table.denies = (operation, parameters) => operation === "DescribeTable" || parameters.Key?.id.N !== undefined;
+    assert.match(await table.doctor(0, "--partition-key id:N"), /keys: locks with these options fail/);
 });
 
 test("the first problem decides the exit status, whatever the later stages find", { skip: !ENDPOINT }, async t =>
