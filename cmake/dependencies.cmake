@@ -13,17 +13,19 @@ if(DDBLOCK_LINK_CURL) # An including project may have defined these targets alre
         find_package(OpenSSL 3.0 REQUIRED)
     endif()
     if(NOT TARGET CURL::libcurl)
-        # A package may accept only requests for its own major version, as Conan's does, so we check the version
-        # ourselves. FindCURL reports it in CURL_VERSION_STRING, and a package in CURL_VERSION.
-        unset(CURL_VERSION)
-        unset(CURL_VERSION_STRING)
-        find_package(CURL REQUIRED)
-        foreach(curl_version ${CURL_VERSION} ${CURL_VERSION_STRING})
-            if(curl_version VERSION_LESS 7.74)
-                message(FATAL_ERROR "ddblock needs libcurl 7.74 or later, but CMake has found ${curl_version}. \
-Set CMAKE_PREFIX_PATH to a newer one, and use a new build directory.")
-            endif()
-        endforeach()
+        # A package may accept only requests for its own major version, as Conan's does, so we ask for 8 if that is the
+        # first package's version. Asking for version 0 lists the packages without loading one ("Config Mode Version
+        # Selection" in find_package's manual). The search has its own name, since it would reset CURL_DIR.
+        set(ddblock_curl_DIR "${CURL_DIR}")
+        set(ddblock_curl_ROOT ${CURL_ROOT} $ENV{CURL_ROOT})
+        find_package(ddblock_curl 0 EXACT QUIET NAMES CURL)
+        unset(ddblock_curl_DIR CACHE)
+        if(ddblock_curl_CONSIDERED_VERSIONS MATCHES "^8[.]")
+            find_package(CURL 8 QUIET)
+        endif()
+    endif()
+    if(NOT TARGET CURL::libcurl)
+        find_package(CURL 7.74 REQUIRED)
     endif()
     set(packages CURL::libcurl OpenSSL::SSL)
     if(TARGET OpenSSL::Crypto) # otherwise the project's own OpenSSL::SSL has to include it

@@ -80,12 +80,44 @@ uses_only_a_new_libcurl() {
 
 @test "the source uses a package of libcurl 7.74 or 8, and refuses an older libcurl" {
     write_project
-    uses_only_a_new_libcurl 'needs libcurl 7.74 or later, but CMake has found 7.73.0'
+    uses_only_a_new_libcurl 'unsuitable version 7.73.0, but required is at least 7.74'
 }
 
 @test "the installed package uses a package of libcurl 7.74 or 8, and refuses an older libcurl" {
     write_user ddblock_static
-    uses_only_a_new_libcurl 'did not find: libcurl 7.74 or later (it found 7.73.0)'
+    uses_only_a_new_libcurl 'did not find: libcurl 7.74 or later'
+}
+
+# passes_over_an_old_package: for the project in this directory, with a package elsewhere on the system.
+passes_over_an_old_package() {
+    packaged_libcurl 7.68.0
+    mv curl system
+    bare_libcurl 8.14.1
+    configure -DCMAKE_PREFIX_PATH="$PWD/curl;$PWD/system"
+    [[ $(link_command) == *curl/lib/libcurl.a* && $(link_command) != *-lneeded_by_curl* ]]
+}
+
+@test "the source passes over an old package of libcurl, and ignores the project's CURL_VERSION" {
+    write_project 'set(CURL_VERSION curl-8_14_1 CACHE STRING "The tag to download")'
+    passes_over_an_old_package
+}
+
+@test "the installed package passes over an old package of libcurl" {
+    write_user ddblock_static
+    passes_over_an_old_package
+}
+
+@test "CURL_DIR chooses a package of either major version, although the other one is on the path" {
+    local versions
+    write_user ddblock_static
+    for versions in '7.88.1 8.14.1' '8.14.1 7.88.1'; do
+        packaged_libcurl "${versions% *}"
+        rm -rf chosen && mv curl chosen
+        sed -i s/needed_by_curl/chosen/ chosen/lib/cmake/CURL/CURLConfig.cmake
+        packaged_libcurl "${versions#* }"
+        configure -DCURL_DIR="$PWD/chosen/lib/cmake/CURL"
+        [[ $(link_command) == *-lchosen* ]]
+    done
 }
 
 @test "the installed package says what the static library lacks" {
