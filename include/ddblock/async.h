@@ -100,8 +100,9 @@ DDBLOCK_API ddblock_status ddblock_group_start(ddblock_client *client, const ddb
  *
  * Returns DDBLOCK_OK once all have been acquired; DDBLOCK_PENDING if one is still being waited for;
  * otherwise the same as ddblock_acquire_all, but without the lock's name in the message. After
- * DDBLOCK_UNAVAILABLE or DDBLOCK_THROTTLED, another call tries the failed lock again. The locks
- * that were acquired stay held until the group is closed. */
+ * DDBLOCK_UNAVAILABLE or DDBLOCK_THROTTLED, another call tries the failed lock again, unless a hard
+ * timeout leaves no time for that. The locks that were acquired stay held until the group is
+ * closed. */
 DDBLOCK_API ddblock_status ddblock_group_wait(ddblock_group *group, int64_t timeout_ms,
                                               ddblock_error *error);
 
@@ -120,7 +121,10 @@ DDBLOCK_API ddblock_lock *ddblock_group_current(const ddblock_group *group, size
  * releases what is held, and waits for the releases. Otherwise ret_locks[i] receives the handle of
  * `ids[i]`, or NULL if that acquisition was never started, and the program must release each
  * handle. If the group did not get all its locks, a warning is logged for each lock that it took
- * over from a dead holder. */
+ * over from a dead holder.
+ *
+ * If the group has a hard timeout and did not get all its locks, the wait for the releases ends at
+ * that timeout, and they continue in the background. */
 DDBLOCK_API void ddblock_group_close(ddblock_group *group, ddblock_lock **ret_locks);
 
 /* ------------------------------------------------------------------ events
