@@ -155,10 +155,13 @@ def test_a_sessions_region_is_quoted_without_an_indented_line(ask, home):
     assert "eu-west-1... (cut at" in ask(session=boto3.Session())
 
 
-def test_a_backslash_in_a_sessions_error_is_no_line_break(ask):
+@pytest.mark.parametrize(
+    "error", [OSError(2, "missing", r"C:\new\vault"), RuntimeError(r"cannot read C:\new\vault")]
+)
+def test_a_backslash_in_a_sessions_error_is_no_line_break(error, ask):
     session = boto3.Session(region_name="eu-west-1")
-    session.get_credentials = mock.Mock(side_effect=OSError(2, "missing", r"C:\new\keys"))
-    assert "keys'" in ask(session=session)
+    session.get_credentials = mock.Mock(side_effect=error)
+    assert "vault" in ask(session=session)
 
 
 def test_a_sessions_error_may_be_frozen(ask):
