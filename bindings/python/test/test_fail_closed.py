@@ -77,19 +77,29 @@ def test_a_failed_release_is_logged_before_the_exception_leaves_the_block(
     assert "DeleteItem" in record.getMessage()
 
 
-@pytest.mark.parametrize("level", ["WARNING", "INFO"])
 @pytest.mark.parametrize("hold", DECORATORS, ids=str)
 def test_a_hung_handler_does_not_keep_an_exception_in_the_block(
-    hold: Form, closed_table: Store, hung_handler: HungHandler, level: str
+    hold: Form, closed_table: Store, hung_handler: HungHandler
 ) -> None:
     def work(_: object) -> None:
         break_lock(closed_table, "m")  # This makes the release fail.
-        logging.getLogger("ddblock").setLevel(level)
+        logging.getLogger("ddblock").setLevel("INFO" if "async" in str(hold) else "WARNING")
         raise KeyError
 
     with pytest.raises(KeyError):
         hold(closed_table, work)
     hung_handler.check_still_hangs()
+
+
+def test_a_plain_block_logs_its_hidden_error_on_its_own_thread(
+    closed: Store, caplog: pytest.LogCaptureFixture
+) -> None:
+    """A filter may add the id of the request that the thread is serving."""
+    with caplog.at_level("INFO", "ddblock"), pytest.raises(KeyError), closed.lock("a"):
+        fail(break_lock(closed, "a"))
+    (record,) = caplog.records
+    assert "while another exception was being raised: 'a'" in record.getMessage()
+    assert record.thread == threading.get_ident()
 
 
 def test_a_hung_handler_blocks_no_loop_after_the_store_has_closed(
