@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "ddblock_private.h"
 #include "lock/aws_variables.h"
 #include "lock/outcome.h"
 #include "lock/release.h"
@@ -159,9 +160,9 @@ static int keep_for_other_table(struct hold_file *file)
 struct release_attempt {
     ddblock_status status;
     ddblock_error error;
-    bool adopted; /* the store was opened, and the export is valid */
-    bool missed;  /* the table does not have our lock */
-    bool has_next_holder;
+    bool adopted;     /* the store was opened, and the export is valid */
+    bool missed;      /* the table does not have our lock */
+    bool was_refused; /* see lock_release_was_refused */
 };
 
 static void release_through(ddblock_client *client, const struct hold_file *file,
@@ -174,7 +175,7 @@ static void release_through(ddblock_client *client, const struct hold_file *file
     attempt->adopted = attempt->status == DDBLOCK_OK;
     if (attempt->adopted) {
         (void)ddblock_client_release_all(client, DDBLOCK_FOREVER, NULL); /* keeps the handle */
-        attempt->has_next_holder = outcome_has_next_holder(lock, file->client.kind);
+        attempt->was_refused = lock_release_was_refused(lock);
         attempt->status = ddblock_release(lock, &attempt->error);
         attempt->missed = attempt->status == DDBLOCK_LOST;
     }
@@ -242,7 +243,7 @@ static int conclude_attempt(struct hold_file *file, bool overrun, bool elsewhere
     if (attempt->missed && elsewhere && file->client.kind == DDBLOCK_FAIL_CLOSED) {
         return keep_for_other_table(file);
     }
-    if (attempt->status == DDBLOCK_IN_DOUBT && attempt->has_next_holder) {
+    if (attempt->was_refused) {
         outcome_not_confirmed(&file->location, &attempt->error);
     } else if (attempt->status != DDBLOCK_OK && attempt->status != DDBLOCK_LOST) {
         if (!attempt->adopted) {

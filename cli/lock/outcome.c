@@ -125,13 +125,6 @@ void outcome_in_doubt(const struct location *location, ddblock_kind kind,
               error->message);
 }
 
-bool outcome_has_next_holder(ddblock_lock *lock, ddblock_kind kind)
-{
-    ddblock_info holder = {0};
-
-    return kind == DDBLOCK_FAIL_CLOSED && ddblock_lock_holder(lock, &holder) == DDBLOCK_OK;
-}
-
 void outcome_not_confirmed(const struct location *location, const ddblock_error *error)
 {
     say_event(MESSAGE_IN_DOUBT, "the release of %s was not confirmed: %s", location->shown,

@@ -19,11 +19,7 @@ int outcome_cancelled(const struct lock_session *session, const struct location 
 void outcome_in_doubt(const struct location *location, ddblock_kind kind,
                       const ddblock_error *error);
 
-/* True if a fail-closed lock's release has ended, and has found that another holder has the lock.
- */
-bool outcome_has_next_holder(ddblock_lock *lock, ddblock_kind kind);
-
-/* Reports a release that got no reply, and whose retry has found the next holder. */
+/* Reports a release that got no reply, and whose retry has found that the lock is not ours. */
 void outcome_not_confirmed(const struct location *location, const ddblock_error *error);
 
 /* Reports that a fail-closed lock is still in its hold file after a failed release, whose cause is

@@ -3,6 +3,7 @@
 
 #include "base/clock.h"
 #include "conventions/job.h"
+#include "ddblock_private.h"
 #include "lock/outcome.h"
 #include "lock/sightings.h"
 #include "output/exit.h"
@@ -57,15 +58,14 @@ ddblock_status acquisition_release(struct acquisition *acquisition, bool succeed
                                    ddblock_error *error)
 {
     struct lock_session *session = acquisition->session;
-    ddblock_kind kind = session->lock_options->client.kind;
-    bool has_next_holder = false;
+    bool was_refused = false;
     ddblock_status status;
 
     if (!acquisition->releasing) {
         acquisition_release_start(acquisition, succeeded);
     }
     if (wait_for_release(acquisition)) {
-        has_next_holder = outcome_has_next_holder(acquisition->lock, kind);
+        was_refused = lock_release_was_refused(acquisition->lock);
         status = ddblock_release(acquisition->lock, error);
         sightings_update(session, acquisition->location, acquisition->was_held,
                          acquisition->had_sighting);
@@ -76,10 +76,10 @@ ddblock_status acquisition_release(struct acquisition *acquisition, bool succeed
     acquisition->lock = NULL;
     if (status == DDBLOCK_OK && acquisition->was_held) {
         say_event(MESSAGE_RELEASED, "%s was released", acquisition->held.shown);
-    } else if (status == DDBLOCK_IN_DOUBT && has_next_holder) {
+    } else if (was_refused) {
         outcome_not_confirmed(acquisition->location, error);
     } else if (status != DDBLOCK_OK && status != DDBLOCK_LOST) {
-        outcome_in_doubt(acquisition->location, kind, error);
+        outcome_in_doubt(acquisition->location, session->lock_options->client.kind, error);
     }
     return status;
 }

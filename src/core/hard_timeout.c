@@ -69,12 +69,6 @@ void hard_timeout_limit_request(const struct step *step, struct request *request
 
 /* ------------------------------------------------------------------ in a wait list */
 
-bool machine_is_failing(const struct machine *machine)
-{
-    return machine->last_failure != DDBLOCK_OK &&
-           (machine->failures > 0 || (machine->release.giving_back && machine->mine.count > 0));
-}
-
 /* True if the machine keeps others waiting only because it waits for the store. */
 static bool awaits_store(const struct machine *machine)
 {
@@ -87,23 +81,22 @@ static bool awaits_store(const struct machine *machine)
     return machine->under_way != REQUEST_NONE || machine->failures > 0;
 }
 
+/* This is after the end of the waits, when a request that the store could not send fails with its
+ * cause. So calls that began together all learn that cause. */
+static struct instant last_look_at(const struct machine *machine)
+{
+    return halfway(machine->params.hard_timeout.waits_end, machine->params.hard_timeout.end);
+}
+
 ddblock_status hard_timeout_outage(const struct machine *machine, const struct machine *first,
-                                   struct instant held_until, struct instant now)
+                                   bool was_busy, struct instant now)
 {
     ddblock_status outage = machine_outage(first);
 
-    if (outage != DDBLOCK_OK || !awaits_store(first)) {
+    if (outage != DDBLOCK_OK || was_busy || !awaits_store(first)) {
         return outage;
     }
-    /* While the client's calls pass the lock on, a request is often under way. So the lock also
-     * counts as busy if one of them has held it in the second half of this wait. */
-    if (instant_before(halfway(machine->acquire.began, now), held_until)) {
-        return DDBLOCK_OK;
-    }
-    if (instant_before(now, machine->params.hard_timeout.waits_end)) {
-        return DDBLOCK_PENDING;
-    }
-    return machine_is_failing(first) ? first->last_failure : DDBLOCK_UNAVAILABLE;
+    return instant_before(now, last_look_at(machine)) ? DDBLOCK_PENDING : DDBLOCK_UNAVAILABLE;
 }
 
 struct instant hard_timeout_look_again_at(const struct step *step)
@@ -113,8 +106,7 @@ struct instant hard_timeout_look_again_at(const struct step *step)
     struct duration delay =
         duration_max(duration_scale(waited, 1, 4), duration_from_ms(LOOK_AHEAD_MS_MIN));
 
-    return instant_min(instant_add(step->event->now, delay),
-                       machine->params.hard_timeout.waits_end);
+    return instant_min(instant_add(step->event->now, delay), last_look_at(machine));
 }
 
 /* ------------------------------------------------------------------ the result */
@@ -183,8 +175,8 @@ void hard_timeout_finish_step(const struct step *step)
 
     if (hard_timeout_has_passed(step) && owes_result(machine) && !machine->release.giving_back) {
         give_up(step);
+        effects->given_up = effects->notice == NOTICE_NOT_ACQUIRED;
     }
-    effects->given_up = effects->notice == NOTICE_NOT_ACQUIRED;
     if (was_reported && effects->given_up) {
         effects->notice = NOTICE_NONE; /* the program has had its result */
     } else if (hard_timeout_has_passed(step) && owes_result(machine)) {

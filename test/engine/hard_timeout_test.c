@@ -8,6 +8,7 @@ enum { HARD_MS = 1000, WAITS_END_MS = 900 };
 
 static struct still *f;
 static char warnings[4096];
+static struct instant reply_at; /* for answers_slowly */
 
 struct instant __wrap_clock_now(void);
 
@@ -32,6 +33,7 @@ static int set_up(void **state)
     f = *state;
     f->engine.log = keep_warning;
     warnings[0] = '\0';
+    reply_at = INSTANT_NEVER;
     return 0;
 }
 
@@ -86,15 +88,19 @@ static void stalls(void)
     turn(f);
 }
 
+static void fail_oldest(ddblock_status status, const char *message)
+{
+    size_t last = (f->fake.replies_first + f->fake.replies_count) % FAKE_REQUESTS_MAX;
+
+    fake_store_reply(&f->fake, 0, (struct outcome){.kind = OUTCOME_FAILED, .status = status});
+    strcpy(f->fake.replies[last].message, message);
+}
+
 static void throttles(void)
 {
     turn(f);
     while (f->fake.sent_count > 0) {
-        size_t last = (f->fake.replies_first + f->fake.replies_count) % FAKE_REQUESTS_MAX;
-
-        fake_store_reply(&f->fake, 0,
-                         (struct outcome){.kind = OUTCOME_FAILED, .status = DDBLOCK_THROTTLED});
-        strcpy(f->fake.replies[last].message, "slow down");
+        fail_oldest(DDBLOCK_THROTTLED, "slow down");
     }
     turn(f);
 }
@@ -315,6 +321,33 @@ CASE(concurrent_calls_report_an_outage_and_never_a_busy_lock)
             assert_true(expect_result(locks[j], outages[i].store, outages[i].status, NULL) <=
                         HARD_MS);
         }
+        pass(HARD_MS, answers);
+    }
+}
+
+/* Fails each request when it may not be parked any longer, as a store without credentials does. */
+static void lacks_credentials(void)
+{
+    turn(f);
+    if (f->fake.sent_count > 0 &&
+        !instant_before(f->host.now, request_parked_until(&f->fake.sent[0].request))) {
+        fail_oldest(DDBLOCK_UNAVAILABLE, "no credentials yet");
+        turn(f);
+    }
+}
+
+CASE(calls_that_began_together_all_learn_the_cause)
+{
+    ddblock_lock *locks[20];
+
+    for (size_t i = 0; i < ARRAY_SIZE(locks); i++) {
+        locks[i] = call();
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(locks); i++) {
+        ddblock_error error = {0};
+
+        (void)expect_result(locks[i], lacks_credentials, DDBLOCK_UNAVAILABLE, &error);
+        assert_string_equal(error.message, "no credentials yet");
     }
 }
 
@@ -351,6 +384,95 @@ CASE(a_call_behind_a_release_that_has_just_begun_reports_a_busy_lock)
     pass(WAITS_END_MS - 5, answers);
     (void)ddblock_release_within(first, 0, NULL);
     assert_int_equal(expect_result(second, stalls, DDBLOCK_NOT_ACQUIRED, NULL), 5);
+}
+
+/* A healthy store that takes 20 ms for each request. */
+static void answers_slowly(void)
+{
+    turn(f);
+    if (f->fake.sent_count > 0 && !instant_before(f->host.now, reply_at)) {
+        fake_store_carry_out(&f->fake);
+        reply_at = INSTANT_NEVER;
+        turn(f);
+    }
+    if (f->fake.sent_count > 0 && instant_is_never(reply_at)) {
+        reply_at = instant_add(f->host.now, duration_from_ms(20));
+    }
+}
+
+/* With 100 ms, the reply to the last attempt does not fit into the time that is reserved for it. */
+CASE(concurrent_calls_all_name_a_holder_in_another_process)
+{
+    put_holder(0);
+    f->fake.record.lease_ms = 60000;
+    for (int64_t hard_ms = 100; hard_ms <= HARD_MS; hard_ms *= 10) {
+        ddblock_lock *locks[40];
+
+        for (size_t i = 0; i < ARRAY_SIZE(locks); i++) {
+            locks[i] = call_with(within(hard_ms, DDBLOCK_AUTO));
+            pass(3, answers_slowly);
+        }
+        for (size_t i = 0; i < ARRAY_SIZE(locks); i++) {
+            ddblock_error error = {0};
+
+            (void)expect_result(locks[i], answers_slowly, DDBLOCK_NOT_ACQUIRED, &error);
+            assert_contains(error.message, "held by alice");
+        }
+        pass(100, answers_slowly);
+    }
+}
+
+/* A turn takes two round trips, so about 24 of these calls can get the lock. */
+CASE(an_overloaded_lock_is_still_passed_on)
+{
+    ddblock_lock *locks[200] = {0};
+    size_t counts[3] = {0}; /* acquired, busy, and anything else */
+
+    for (size_t ms = 0; ms < 5 * ARRAY_SIZE(locks) + 200; ms++) {
+        if (ms % 5 == 0 && ms / 5 < ARRAY_SIZE(locks)) {
+            locks[ms / 5] = call_with(within(150, DDBLOCK_AUTO));
+        }
+        pass(1, answers_slowly);
+        for (size_t i = 0; i < ARRAY_SIZE(locks); i++) {
+            ddblock_status status =
+                locks[i] != NULL ? ddblock_acquire_wait(locks[i], 0, NULL) : DDBLOCK_PENDING;
+
+            if (status != DDBLOCK_PENDING) {
+                counts[status == DDBLOCK_OK ? 0 : status == DDBLOCK_NOT_ACQUIRED ? 1 : 2]++;
+                (void)ddblock_release_within(locks[i], 0, NULL);
+                locks[i] = NULL;
+            }
+        }
+    }
+    assert_in_range(counts[0], 20, 30);
+    assert_int_equal(counts[0] + counts[1], ARRAY_SIZE(locks));
+}
+
+/* The store has only one item, so every slot has the same holder. */
+CASE(a_round_of_slots_that_does_not_fit_is_not_an_outage)
+{
+    ddblock_acquire_options options = within(500, DDBLOCK_AUTO);
+    ddblock_error error = {0};
+
+    put_holder(0);
+    options.limit = DDBLOCK_LIMIT_MAX;
+    (void)expect_result(call_with(options), answers_slowly, DDBLOCK_NOT_ACQUIRED, &error);
+    assert_contains(error.message, "before all 50 slots were tried; one of them is held by alice");
+}
+
+CASE(a_group_keeps_its_result_after_the_hard_timeout)
+{
+    ddblock_acquire_options options = within(HARD_MS, 0);
+    ddblock_id id = ddblock_id_string("lock");
+    ddblock_group *group = NULL;
+
+    f->client->config.tries = 1;
+    assert_int_equal(ddblock_group_start(f->client, &id, 1, &options, &group, NULL), DDBLOCK_OK);
+    throttles();
+    assert_int_equal(ddblock_group_wait(group, 0, NULL), DDBLOCK_THROTTLED);
+    fake_host_pass_ms(&f->host, HARD_MS);
+    assert_int_equal(ddblock_group_wait(group, 0, NULL), DDBLOCK_THROTTLED);
+    ddblock_group_close(group, NULL);
 }
 
 /* The first call has left the wait list by then, and only sweeps. */

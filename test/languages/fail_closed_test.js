@@ -78,6 +78,27 @@ scenario("a release whose retry finds the next holder does not suggest breaking 
         await next.finish();
     });
 
+scenario("nor does a retry that is refused without showing the item", { stores: ["table"], languages: ["tool"] },
+    async (stage, language) =>
+    {
+        let releases = 0;
+        const proxy = await stage.through(async (operation, parameters, send) =>
+        {
+            if (releases > 0 && operation === "GetItem")
+            {
+                return errorReply("AccessDeniedException");
+            }
+            const reply = await send(parameters);
+
+            return operation === "DeleteItem" && ++releases === 1 ? null : reply;
+        });
+        const holder = stage.start(language, { ...CLOSED, ...proxy });
+
+        await holder.finish("fail");
+        assert.match(holder.errors, /not confirmed.* freed, or taken by somebody else/);
+        assert.doesNotMatch(holder.errors, /broken/);
+    });
+
 scenario("a failed release after failed work is logged once", { stores: ["table"], languages: ["C++", "Python"] },
     async (stage, language) =>
     {

@@ -58,6 +58,7 @@ static void begin(struct checker *checker, const struct history_event *event)
         .walls_differ = event->walls_differ,
         .by_wall_clocks = event->by_wall_clocks,
         .hard_timeout_ns = event->hard_timeout_ns,
+        .waits_end_ns = event->waits_end_ns,
         .take_overs_end_ns = event->take_overs_end_ns,
         .heard_ns = -1,
         .stalled_ns = -1,

@@ -84,7 +84,8 @@ struct acquisition {
     enum write_kind last_write; /* the kind of that request */
     bool cleans_up;             /* it has sent a RELEASE or a LEAVE */
 
-    int64_t hard_timeout_ns; /* this and the next are as in struct history_event */
+    int64_t hard_timeout_ns; /* this and the next two are as in struct history_event */
+    int64_t waits_end_ns;
     int64_t take_overs_end_ns;
     bool has_result; /* with a hard timeout: its program has got the lock or a failure */
 };

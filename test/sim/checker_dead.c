@@ -49,6 +49,9 @@ static bool was_free(const struct checker *checker, const struct acquisition *ac
 void check_dead(struct checker *checker, const struct history_event *event)
 {
     const struct acquisition *acquisition = checker_acquisition(checker, event->acquisition);
+    /* A hard timeout can end a round of the slots, and the error then says so. */
+    bool ran_out_of_time = acquisition->limit > 1 && acquisition->hard_timeout_ns > 0 &&
+                           event->at_ns >= acquisition->waits_end_ns;
 
     if (acquisition->npm || acquisition->closed) {
         return;
@@ -65,7 +68,8 @@ void check_dead(struct checker *checker, const struct history_event *event)
                 "a dead holder has the lock, and a client that keeps asking does not get it");
         }
         if (checker->calm && event->status == DDBLOCK_NOT_ACQUIRED &&
-            checker_wants(acquisition, i) && was_free(checker, acquisition, i)) {
+            checker_wants(acquisition, i) && !ran_out_of_time &&
+            was_free(checker, acquisition, i)) {
             checker_broken(checker, event, 5,
                            "told not acquired, and a slot was free all the time");
         }

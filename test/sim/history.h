@@ -87,6 +87,7 @@ struct history_event {
     bool fair;
     bool walls_differ;         /* its wall clock may differ from that of others */
     int64_t hard_timeout_ns;   /* when it ends; 0: there is none */
+    int64_t waits_end_ns;      /* when its waits end, a little earlier */
     int64_t take_overs_end_ns; /* after this, a take-over and its settle time do not fit into it */
 
     /* SENT */

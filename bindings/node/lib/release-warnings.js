@@ -13,7 +13,7 @@ const { isInDoubt } = require("./own-client/failures.js");
 const ADVICE = "It never expires, so if it stays held while nothing uses it, free it with \"ddblock break\"";
 
 /* The library has no status for a release without a reply whose retry has met the next holder. */
-const HAS_NEXT_HOLDER = /the lock has since been taken by/;
+const HAS_NEXT_HOLDER = /the lock has since been (freed, or )?taken by/;
 
 /** @type {Set<Acquisition>} the fail-closed locks whose release is in flight */
 const releasing = new Set();

@@ -53,8 +53,8 @@ struct task {
     /* The holder's data, for the requests that write them. They must not change until the reply. */
     struct item_data *data;
     const struct job_log *job; /* the outcomes that a job's run writes; NULL: not a job's run */
-    bool has_hard_timeout;
-    uint8_t limit; /* how many of the lock's slots the task may choose from */
+    struct instant hard_timeout_at; /* never if it has none; needed only with a scope */
+    uint8_t limit;                  /* how many of the lock's slots the task may choose from */
 
     uint32_t retry_cost; /* what its last failure took from the retry quota */
     struct heap_entry timer;

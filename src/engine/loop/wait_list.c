@@ -12,8 +12,8 @@ struct wait_list {
     uint64_t hash;
     struct task *first;
     struct task *last;
-    struct instant held_until;
-    struct wait_list *next; /* in its bucket */
+    struct wait_list_news *news; /* NULL until a task with a hard timeout has had to wait */
+    struct wait_list *next;      /* in its bucket */
 };
 
 void wait_lists_init(struct wait_lists *lists, uint64_t seed)
@@ -28,6 +28,7 @@ void wait_lists_finish(struct wait_lists *lists)
             struct wait_list *list = lists->buckets[i];
 
             lists->buckets[i] = list->next;
+            free(list->news);
             free(list);
         }
     }
@@ -106,7 +107,6 @@ static struct wait_list *create(struct wait_lists *lists, uint64_t hash)
 
     if (list != NULL) {
         list->hash = hash;
-        list->held_until = (struct instant){INT64_MIN};
         list->next = *bucket;
         *bucket = list;
         lists->count++;
@@ -163,32 +163,36 @@ static void unlink_task(struct wait_list *list, const struct task *task)
     }
 }
 
-void wait_list_advance_newest(struct task *task)
+struct wait_list_news *wait_list_keep_news(struct wait_list *list)
 {
-    struct wait_list *list = task->wait_list;
-    struct task *newest = task->after;
-
-    while (newest != NULL && newest->has_hard_timeout && newest->after != NULL) {
-        newest = newest->after;
+    assert(list->news == NULL);
+    list->news = malloc(sizeof(*list->news));
+    if (list->news != NULL) {
+        *list->news = (struct wait_list_news){.busy_at = {INT64_MIN}, .asked_at = INSTANT_NEVER};
     }
-    if (list->first != task || newest == task->after) {
-        return;
-    }
-    unlink_task(list, newest);
-    newest->before = task;
-    newest->after = task->after;
-    task->after->before = newest;
-    task->after = newest;
+    return list->news;
 }
 
-void wait_list_note_held(struct wait_list *list, struct instant now)
+struct wait_list_news *wait_list_news(const struct wait_list *list)
 {
-    list->held_until = now;
+    return list != NULL ? list->news : NULL;
 }
 
-struct instant wait_list_held_until(const struct wait_list *list)
+/* Moves the task that should go next to the front: see wait_list_news.needed_until. */
+static void choose_first(struct wait_list *list)
 {
-    return list->held_until;
+    struct task *next = list->first;
+
+    while (next->after != NULL && instant_before(next->hard_timeout_at, list->news->needed_until)) {
+        next = next->after;
+    }
+    if (next != list->first) {
+        unlink_task(list, next);
+        next->before = NULL;
+        next->after = list->first;
+        list->first->before = next;
+        list->first = next;
+    }
 }
 
 static void destroy(struct wait_lists *lists, struct wait_list *list)
@@ -200,13 +204,13 @@ static void destroy(struct wait_lists *lists, struct wait_list *list)
     }
     *link = list->next;
     lists->count--;
+    free(list->news);
     free(list);
 }
 
 struct task *wait_lists_leave(struct wait_lists *lists, struct task *task)
 {
     struct wait_list *list = task->wait_list;
-    struct task *after = task->after;
     bool was_first;
 
     if (list == NULL) {
@@ -219,6 +223,10 @@ struct task *wait_lists_leave(struct wait_lists *lists, struct task *task)
     task->after = NULL;
     if (list->first == NULL) {
         destroy(lists, list);
+        return NULL;
     }
-    return was_first ? after : NULL;
+    if (was_first && list->news != NULL) {
+        choose_first(list);
+    }
+    return was_first ? list->first : NULL;
 }

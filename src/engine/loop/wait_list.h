@@ -11,6 +11,18 @@
 
 struct wait_list;
 
+/* What the tasks that were first in a list have found. Only tasks with a hard timeout need this. */
+struct wait_list_news {
+    struct instant busy_at;     /* when the lock was last known to be busy */
+    struct record holder;       /* its holder then; RECORD_UNKNOWN if that was a task of the list */
+    ddblock_error failure;      /* of the last request that has ended; DDBLOCK_OK if it succeeded */
+    struct instant asked_at;    /* when the last request was made; never if that is not known */
+    struct duration round_trip; /* of the last request that was answered */
+    /* When the first task leaves, those whose hard timeout ends before this are passed over. If all
+     * are, the newest goes next. */
+    struct instant needed_until;
+};
+
 struct wait_lists {
     struct wait_list **buckets;
     size_t bucket_count; /* 0, or a power of two */
@@ -32,13 +44,11 @@ struct task *wait_lists_join(struct wait_lists *lists, struct task *task);
  * empty. */
 struct task *wait_lists_first(struct wait_lists *lists, const struct task *task);
 
-/* If the task is first in its list, moves the newest task of that list to the second place. Only
- * tasks with a hard timeout are passed, so the first one without counts as the newest. */
-void wait_list_advance_newest(struct task *task);
+/* Makes a list keep news from now on. Returns NULL if there is no memory for them. */
+struct wait_list_news *wait_list_keep_news(struct wait_list *list);
 
-/* A list remembers when one of its tasks last held the lock. Before any has, that is long ago. */
-void wait_list_note_held(struct wait_list *list, struct instant now);
-struct instant wait_list_held_until(const struct wait_list *list);
+/* Returns NULL if the list is NULL, or keeps no news. */
+struct wait_list_news *wait_list_news(const struct wait_list *list);
 
 /* Removes the task from its wait list, if it is in one. If the task was first, returns the new
  * first task; otherwise returns NULL. */

@@ -1,0 +1,185 @@
+/* wait_list_step.c - passes between a machine and its wait list what each needs to know. */
+#include "engine/lock/wait_list_step.h"
+
+#include <stdlib.h>
+
+#include "base/clock.h"
+#include "base/status.h"
+#include "base/text.h"
+#include "engine/lock/handle.h"
+#include "engine/report/messages.h"
+
+/* A task goes next only if it has time for this many round trips, if any task has. Otherwise, in an
+ * overload, each would come first so late that it had to give the lock back. */
+enum { ROUND_TRIPS_NEEDED = 2 };
+
+static const struct lock_task *first_in_wait_list(struct lock_task *task)
+{
+    return (const struct lock_task *)wait_lists_first(&task->lock->engine->loop.wait_lists,
+                                                      &task->task);
+}
+
+/* Returns the holder that a task in a wait list is waiting for. If the first task of the list holds
+ * the lock, that task is the holder. Otherwise it is the holder that the first task has seen. */
+static struct record holder_in_wait_list(struct lock_task *task)
+{
+    const struct machine *first = &first_in_wait_list(task)->machine;
+    struct record first_as_holder = {
+        .kind = first->config.kind == DDBLOCK_FAIL_OPEN ? RECORD_FAIL_OPEN : RECORD_FAIL_CLOSED,
+        .token = first->hold.token,
+        .lease_ms = first->config.lease_ms,
+        .acquired_time_unix_ms = -1,
+    };
+
+    if (instant_before(machine_deadline(first), clock_now())) {
+        return first->seen; /* the first task does not hold the lock itself */
+    }
+    text_copy(first_as_holder.owner, sizeof(first_as_holder.owner),
+              bytes_from_string(task->task.owner));
+    return first_as_holder;
+}
+
+/* A task in a wait list sends no requests, so it learns of an outage from the first task. This
+ * copies that task's status into the event, and its message into this task. */
+static void copy_outage_from_first(struct lock_task *task, struct event *event)
+{
+    const struct lock_task *first = first_in_wait_list(task);
+
+    event->outage = machine_outage(&first->machine);
+    if (event->outage != DDBLOCK_OK && first->failure != NULL) {
+        free(task->failure);
+        task->failure = strdup(first->failure);
+    }
+}
+
+/* Returns the list's news if they say that the lock was busy in the second half of the task's wait,
+ * and otherwise NULL. The first task alone would not show that, because it starts without knowing
+ * anything, and changes often while many calls want the lock. */
+static const struct wait_list_news *recently_busy(const struct lock_task *task, struct instant now)
+{
+    const struct wait_list_news *news = wait_list_news(task->task.wait_list);
+    struct instant began = task->machine.acquire.began;
+    struct instant middle = instant_add(began, duration_scale(instant_until(began, now), 1, 2));
+
+    return news != NULL && instant_before(middle, news->busy_at) ? news : NULL;
+}
+
+/* Replaces copy_outage_from_first for a task with a hard timeout, which must not call the lock busy
+ * just because the first task has had no reply yet. */
+static void find_cause_in_list(struct lock_task *task, struct event *event, struct record *holder)
+{
+    const struct lock_task *first = first_in_wait_list(task);
+    const struct wait_list_news *busy = recently_busy(task, event->now);
+    const struct wait_list_news *news = wait_list_news(task->task.wait_list);
+
+    *holder = holder_in_wait_list(task);
+    if (busy != NULL && holder->kind == RECORD_UNKNOWN) {
+        *holder = busy->holder;
+    }
+    event->holder = holder;
+    event->outage = hard_timeout_outage(&task->machine, &first->machine, busy != NULL, event->now);
+    if (event->outage == DDBLOCK_OK || event->outage == DDBLOCK_PENDING) {
+        return;
+    }
+    free(task->failure);
+    if (news != NULL && news->failure.status != DDBLOCK_OK) {
+        event->outage = news->failure.status;
+        task->failure = strdup(news->failure.message);
+    } else {
+        task->failure = strdup(HARD_TIMEOUT_BEHIND);
+    }
+}
+
+/* A task that came first too late for its own reply still knows the holder that the list has seen.
+ */
+static void recall_holder(const struct lock_task *task, struct event *event)
+{
+    const struct machine *machine = &task->machine;
+    const struct wait_list_news *busy = recently_busy(task, event->now);
+
+    if (busy != NULL && machine->state == STATE_ACQUIRING && !machine->store_has_answered &&
+        machine->failures == 0) {
+        event->holder = &busy->holder;
+    }
+}
+
+/* The first task may have had a failure already. */
+static void begin_news(struct lock_task *task)
+{
+    const struct lock_task *first = first_in_wait_list(task);
+    const struct machine *machine = &first->machine;
+    struct wait_list_news *news = wait_list_keep_news(task->task.wait_list);
+
+    if (news != NULL && first->failure != NULL && machine->last_failure != DDBLOCK_OK &&
+        (machine->failures > 0 || machine->release.giving_back)) {
+        (void)status_set(&news->failure, machine->last_failure, "%s", first->failure);
+    }
+}
+
+void wait_list_before_step(struct lock_task *task, struct event *event, struct record *holder)
+{
+    bool is_hard = hard_timeout_is_set(&task->machine.params.hard_timeout);
+    bool is_listed = task->machine.state == STATE_WAIT_LISTED;
+
+    if (event->kind == EVENT_WAIT_LIST) {
+        *holder = holder_in_wait_list(task);
+        event->holder = holder;
+        if (is_hard && wait_list_news(task->task.wait_list) == NULL) {
+            begin_news(task);
+        }
+    } else if (event->kind == EVENT_TICK && is_listed && is_hard) {
+        find_cause_in_list(task, event, holder);
+    } else if (event->kind == EVENT_TICK && is_listed) {
+        copy_outage_from_first(task, event);
+    } else if (event->kind == EVENT_TICK &&
+               !instant_before(event->now, task->task.hard_timeout_at)) {
+        recall_holder(task, event);
+    }
+}
+
+static bool sees_holder(const struct machine *machine)
+{
+    return machine->store_has_answered && machine->failures == 0 &&
+           machine->acquire.miss == MISS_NONE && machine->slots.leftover == 0 &&
+           machine_last_saw_busy(machine);
+}
+
+void wait_list_after_step(struct lock_task *task, const struct event *event,
+                          const struct effects *effects, bool was_held)
+{
+    struct wait_list_news *news = wait_list_news(task->task.wait_list);
+    const struct machine *machine = &task->machine;
+
+    if (news == NULL || task->task.before != NULL) {
+        return;
+    }
+    if (was_held || sees_holder(machine)) {
+        news->busy_at = event->now;
+        news->holder = machine->seen;
+    }
+    if (event->kind == EVENT_REPLY && !outcome_is_failure(event->outcome) &&
+        !instant_is_never(news->asked_at)) {
+        news->round_trip = instant_until(news->asked_at, event->now);
+    }
+    if (effects->request.kind != REQUEST_NONE) {
+        news->asked_at = event->now;
+    }
+    /* If a take-over did not fit into this task's time, the newest task has the best chance. */
+    news->needed_until =
+        effects->given_up && machine->slots.forgone != 0
+            ? INSTANT_NEVER
+            : instant_add(event->now, duration_scale(news->round_trip, ROUND_TRIPS_NEEDED, 1));
+}
+
+void wait_list_note_reply(struct lock_task *task, const struct store_reply *reply)
+{
+    struct wait_list_news *news = wait_list_news(task->task.wait_list);
+
+    if (news == NULL || reply == NULL) {
+        return;
+    }
+    news->failure.status = DDBLOCK_OK;
+    if (outcome_is_failure(&reply->outcome)) {
+        (void)status_set(&news->failure, reply->outcome.status, "%s", reply->message);
+    }
+}
