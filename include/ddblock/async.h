@@ -124,7 +124,8 @@ DDBLOCK_API ddblock_lock *ddblock_group_current(const ddblock_group *group, size
  * over from a dead holder.
  *
  * If the group has a hard timeout and did not get all its locks, the wait for the releases ends at
- * that timeout, and they continue in the background. */
+ * that timeout, and they continue in the background. Only the log then reports a fail-closed lock
+ * whose release fails. To get the results of the releases, pass ret_locks. */
 DDBLOCK_API void ddblock_group_close(ddblock_group *group, ddblock_lock **ret_locks);
 
 /* ------------------------------------------------------------------ events

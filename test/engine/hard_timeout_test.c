@@ -532,7 +532,8 @@ CASE(repeated_calls_take_over_if_one_cannot)
     put_dead_holder();
     for (int i = 0; i < 4; i++) {
         (void)expect_result(call(), answers, DDBLOCK_NOT_ACQUIRED, &error);
-        assert_contains(error.message, "raise hard_timeout_ms above its lease, or keep trying");
+        assert_contains(error.message,
+                        "raise hard_timeout_ms well above its lease, or keep trying");
     }
     assert_int_equal(expect_result(call(), answers, DDBLOCK_OK, NULL), 4000 - 4 * WAITS_END_MS);
 }
@@ -558,7 +559,7 @@ CASE(no_call_takes_over_if_the_settle_time_does_not_fit)
     for (int i = 0; i < 6; i++) {
         (void)expect_result(call(), answers, DDBLOCK_NOT_ACQUIRED, &error);
     }
-    assert_contains(error.message, "raise hard_timeout_ms above its lease plus settle_ms");
+    assert_contains(error.message, "raise hard_timeout_ms well above its lease plus settle_ms");
     assert_int_equal(f->fake.record.token, 7);
     assert_int_equal(expect_result(call_with(within(1500, 0)), answers, DDBLOCK_OK, NULL), HARD_MS);
 }
