@@ -15,13 +15,14 @@ const text = { must: "a string", isValid: value => typeof value === "string" };
  * ownClient says what happens to an option if the program's own client sends the requests. Options that earlier
  * releases ignored in that case must stay "ignored", with a warning; new ones are "refused". off is the value that
  * turns an option off, by default false. An option with job: true makes the acquisition a run of a job. Such an
- * acquisition can take only one lock.
+ * acquisition can take only one lock. Every new option needs isRecent: true, because a released program may pass a Proxy
+ * that throws on names that it does not know.
  *
- * @type {Record<string, {must: string, isValid: Function, ownClient?: string, off?: any, job?: boolean}>} */
+ * @type {Record<string, {must: string, isValid: Function, ownClient?: string, off?: any, job?: boolean, isRecent?: boolean}>} */
 const OPTIONS = {
     waitMs: duration,
     takeOverWaitMs: duration,
-    hardTimeoutMs: timeLeft,
+    hardTimeoutMs: { ...timeLeft, isRecent: true },
     limit: { ...whole, ownClient: "ignored", off: 1 },
     data: { ...text, ownClient: "ignored", off: "" },
     exclusive: { ...flag, ownClient: "refused" },
@@ -140,15 +141,21 @@ function checkSignal(signal)
  * @returns {any} */
 function checkedOptions(options, { hasLibrary, isGroup = false, failsClosed = false })
 {
+    const checked = {};
+
     checkNames(options, NAMES, "an acquisition");
     checkSignal(options.signal ?? undefined);
-    const checked = pick(options, FIELDS);
-
-    for (const [name, value] of Object.entries(checked))
+    for (const name of FIELDS)
     {
-        const { ownClient, off = false, job } = OPTIONS[name];
+        const { ownClient, off = false, job, isRecent } = OPTIONS[name];
+        const value = isRecent ? optionOf(options, name) : options[name];
 
+        if (value === undefined)
+        {
+            continue;
+        }
         checkOption(name, value);
+        checked[name] = value;
         if (value === off)
         {
             continue;
@@ -179,7 +186,7 @@ function checkedOptions(options, { hasLibrary, isGroup = false, failsClosed = fa
 
 function isJob(options)
 {
-    return JOB_FIELDS.some(name => optionOf(options, name));
+    return JOB_FIELDS.some(name => options[name]);
 }
 
 module.exports = { FIELDS, KINDS: { duration, flag }, checkNames, checkOption, checkedOptions, isJob, pick };

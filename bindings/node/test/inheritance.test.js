@@ -110,6 +110,13 @@ testEachWay("a Proxy that throws on unknown names needs only those that it alway
     await assert.rejects(way.failOpen().acquireLock("a", { get waitMs() { throw new Error("no budget"); } }), /no budget/);
 });
 
+testEachWay("an acquisition fails if a Proxy cannot supply one of its options", async way =>
+{
+    const options = new Proxy({}, { get: (_, name) => (name === "waitMs" ? assert.fail("no budget") : undefined) });
+
+    await assert.rejects(way.failOpen().withLock("a", options, () => {}), /no budget/);
+});
+
 testBesideOriginal("new Lock with the type FailOpen keeps the item and its token, even without a lease", async way =>
 {
     const first = await acquire(way.failOpen(), "a");
