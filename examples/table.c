@@ -12,11 +12,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* The library logs nothing unless the store has a log function. */
+/* The library logs nothing unless the store has a log function. This one prints the warnings, such
+ * as a failed heartbeat. A lost lock is logged as an error, but the program reports that itself. */
 static void on_log(void *user, ddblock_log_level level, const char *message)
 {
     (void)user;
-    if (level <= DDBLOCK_LOG_WARNING) {
+    if (level == DDBLOCK_LOG_WARNING) {
         fprintf(stderr, "ddblock: %s\n", message);
     }
 }
