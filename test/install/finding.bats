@@ -107,6 +107,25 @@ passes_over_an_old_package() {
     passes_over_an_old_package
 }
 
+# prefers_a_named_library: for the project in this directory.
+prefers_a_named_library() {
+    bare_libcurl 7.88.1
+    mv curl named
+    packaged_libcurl 8.14.1
+    configure -DCURL_LIBRARY="$PWD/named/lib/libcurl.a" -DCURL_INCLUDE_DIR="$PWD/named/include"
+    [[ $(link_command) == *named/lib/libcurl.a* ]]
+}
+
+@test "the source prefers CURL_LIBRARY to a package of libcurl 8" {
+    write_project
+    prefers_a_named_library
+}
+
+@test "the installed package prefers CURL_LIBRARY to a package of libcurl 8" {
+    write_user ddblock_static
+    prefers_a_named_library
+}
+
 @test "CURL_DIR chooses a package of either major version, although the other one is on the path" {
     local versions
     write_user ddblock_static
