@@ -72,6 +72,9 @@ void hard_timeout_limit_request(const struct step *step, struct request *request
 /* True if the machine keeps others waiting only because it waits for the store. */
 static bool awaits_store(const struct machine *machine)
 {
+    if (machine->acquire.reported_early) {
+        return true; /* whatever it saw before is out of date */
+    }
     if (state_is_holding(machine->state)) {
         return machine->release.giving_back;
     }

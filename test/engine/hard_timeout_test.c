@@ -351,6 +351,40 @@ CASE(calls_that_began_together_all_learn_the_cause)
     }
 }
 
+CASE(what_was_seen_before_a_stall_is_not_blamed_on_later_calls)
+{
+    static const behaviour before_stall[] = {answers, throttles};
+
+    put_holder(0);
+    for (size_t i = 0; i < ARRAY_SIZE(before_stall); i++) {
+        ddblock_lock *first = call();
+        ddblock_lock *second = call();
+        ddblock_error error = {0};
+
+        before_stall[i]();
+        pass(2 * HARD_MS, stalls);
+        (void)expect_result(call(), stalls, DDBLOCK_UNAVAILABLE, &error);
+        assert_contains(error.message, "an earlier call of this client");
+        (void)ddblock_release_within(first, 0, NULL);
+        (void)ddblock_release_within(second, 0, NULL);
+        pass(HARD_MS, answers);
+    }
+}
+
+CASE(one_slow_reply_does_not_change_the_order)
+{
+    ddblock_lock *first = acquire(f);
+    ddblock_lock *second = call();
+    ddblock_lock *third;
+
+    pass(300, answers);
+    third = call();
+    (void)ddblock_release_within(first, 0, NULL);
+    pass(400, stalls);
+    assert_int_equal(expect_result(second, answers, DDBLOCK_OK, NULL), 0);
+    assert_int_equal(expect_result(third, answers, DDBLOCK_OK, NULL), 0);
+}
+
 CASE(a_try_behind_a_call_without_a_reply_waits_to_learn_the_truth)
 {
     ddblock_error error = {0};

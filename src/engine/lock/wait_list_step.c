@@ -13,6 +13,9 @@
  * overload, each would come first so late that it had to give the lock back. */
 enum { ROUND_TRIPS_NEEDED = 2 };
 
+/* The first estimate of a round trip is at most this, which is usual within a region. */
+enum { FIRST_ROUND_TRIP_MS_MAX = 10 };
+
 static const struct lock_task *first_in_wait_list(struct lock_task *task)
 {
     return (const struct lock_task *)wait_lists_first(&task->lock->engine->loop.wait_lists,
@@ -64,6 +67,17 @@ static const struct wait_list_news *recently_busy(const struct lock_task *task, 
     return news != NULL && instant_before(middle, news->busy_at) ? news : NULL;
 }
 
+/* True if one request has been under way for the whole of the task's wait. Earlier failures then
+ * say nothing about that wait. */
+static bool has_hung_throughout(struct lock_task *task, const struct wait_list_news *news)
+{
+    bool is_older = instant_is_never(news->asked_at) ||
+                    instant_before(news->asked_at, task->machine.acquire.began);
+
+    return first_in_wait_list(task)->machine.under_way != REQUEST_NONE && is_older &&
+           !instant_before(clock_now(), task->machine.params.hard_timeout.waits_end);
+}
+
 /* Replaces copy_outage_from_first for a task with a hard timeout, which must not call the lock busy
  * just because the first task has had no reply yet. */
 static void find_cause_in_list(struct lock_task *task, struct event *event, struct record *holder)
@@ -82,10 +96,11 @@ static void find_cause_in_list(struct lock_task *task, struct event *event, stru
         return;
     }
     free(task->failure);
-    if (news != NULL && news->failure.status != DDBLOCK_OK) {
+    if (news != NULL && news->failure.status != DDBLOCK_OK && !has_hung_throughout(task, news)) {
         event->outage = news->failure.status;
         task->failure = strdup(news->failure.message);
     } else {
+        event->outage = DDBLOCK_UNAVAILABLE;
         task->failure = strdup(HARD_TIMEOUT_BEHIND);
     }
 }
@@ -144,6 +159,16 @@ static bool sees_holder(const struct machine *machine)
            machine_last_saw_busy(machine);
 }
 
+/* One slow reply says little about the next, and should not change the order of the list. So the
+ * estimate at most doubles with each reply. */
+static void note_round_trip(struct wait_list_news *news, struct duration took)
+{
+    struct duration most = duration_max(duration_scale(news->round_trip, 2, 1),
+                                        duration_from_ms(FIRST_ROUND_TRIP_MS_MAX));
+
+    news->round_trip = duration_min(took, most);
+}
+
 void wait_list_after_step(struct lock_task *task, const struct event *event,
                           const struct effects *effects, bool was_held)
 {
@@ -159,7 +184,7 @@ void wait_list_after_step(struct lock_task *task, const struct event *event,
     }
     if (event->kind == EVENT_REPLY && !outcome_is_failure(event->outcome) &&
         !instant_is_never(news->asked_at)) {
-        news->round_trip = instant_until(news->asked_at, event->now);
+        note_round_trip(news, instant_until(news->asked_at, event->now));
     }
     if (effects->request.kind != REQUEST_NONE) {
         news->asked_at = event->now;

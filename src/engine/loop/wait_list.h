@@ -17,7 +17,7 @@ struct wait_list_news {
     struct record holder;       /* its holder then; RECORD_UNKNOWN if that was a task of the list */
     ddblock_error failure;      /* of the last request that has ended; DDBLOCK_OK if it succeeded */
     struct instant asked_at;    /* when the last request was made; never if that is not known */
-    struct duration round_trip; /* of the last request that was answered */
+    struct duration round_trip; /* an estimate, from the requests that were answered */
     /* When the first task leaves, those whose hard timeout ends before this are passed over. If all
      * are, the newest goes next. */
     struct instant needed_until;
