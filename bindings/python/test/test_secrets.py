@@ -164,6 +164,13 @@ def test_a_backslash_in_a_sessions_error_is_no_line_break(error, ask):
     assert "vault" in ask(session=session)
 
 
+def test_a_sessions_error_may_quote_a_long_page(ask):
+    """In quadratic time, this would take hours."""
+    session = boto3.Session(region_name="eu-west-1")
+    session.get_credentials = mock.Mock(side_effect=RuntimeError('<a href="x">' * 200_000))
+    assert "<a href" in ask(session=session)
+
+
 def test_a_sessions_error_may_be_frozen(ask):
     @dataclass(frozen=True)
     class VaultError(Exception):
