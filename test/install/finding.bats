@@ -109,11 +109,14 @@ passes_over_an_old_package() {
 
 # prefers_a_named_library: for the project in this directory.
 prefers_a_named_library() {
+    local variable
     bare_libcurl 7.88.1
     mv curl named
     packaged_libcurl 8.14.1
-    configure -DCURL_LIBRARY="$PWD/named/lib/libcurl.a" -DCURL_INCLUDE_DIR="$PWD/named/include"
-    [[ $(link_command) == *named/lib/libcurl.a* ]]
+    for variable in CURL_LIBRARY{,_RELEASE}; do
+        configure -D"$variable=$PWD/named/lib/libcurl.a" -DCURL_INCLUDE_DIR="$PWD/named/include"
+        [[ $(link_command) == *named/lib/libcurl.a* ]]
+    done
 }
 
 @test "the source prefers CURL_LIBRARY to a package of libcurl 8" {
