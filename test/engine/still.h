@@ -98,7 +98,7 @@ static struct ddblock_lock *start(struct still *f)
     return start_with(f, f->client, (struct machine_params){.by_time = true});
 }
 
-static struct ddblock_lock *acquire(struct still *f)
+static inline struct ddblock_lock *acquire(struct still *f)
 {
     struct ddblock_lock *lock = start(f);
 
@@ -107,7 +107,7 @@ static struct ddblock_lock *acquire(struct still *f)
     return lock;
 }
 
-static ddblock_status release(struct still *f, struct ddblock_lock *lock)
+static inline ddblock_status release(struct still *f, struct ddblock_lock *lock)
 {
     ddblock_release_start(lock);
     carry_out_all(f);
