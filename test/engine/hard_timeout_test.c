@@ -158,6 +158,26 @@ CASE(a_round_of_slots_that_does_not_fit_is_not_an_outage)
     assert_contains(error.message, "before all 50 slots were tried; one of them is held by alice");
 }
 
+/* Without a hard timeout, the result would wait for the release of slot 1, which stalls too. */
+CASE(a_writer_that_stalls_after_its_first_slot_is_on_time)
+{
+    ddblock_acquire_options options = within(HARD_MS, DDBLOCK_AUTO);
+    ddblock_error error;
+    ddblock_lock *writer;
+
+    options.limit = 2;
+    options.exclusive = true;
+    writer = call_with(options);
+    while (writer->tasks[0].view.acquired == DDBLOCK_PENDING) {
+        fake_store_carry_out(&f->fake);
+        turn(f);
+    }
+    assert_int_equal(writer->tasks[0].view.acquired, DDBLOCK_OK);
+    assert_int_equal(expect_result(writer, stalls, DDBLOCK_UNAVAILABLE, &error), HARD_MS);
+    pass(100, answers);
+    assert_false(record_is_held(&f->fake.record));
+}
+
 CASE(a_group_keeps_its_result_after_the_hard_timeout)
 {
     ddblock_acquire_options options = within(HARD_MS, 0);
