@@ -20,7 +20,7 @@ if(DDBLOCK_LINK_CURL) # An including project may have defined these targets alre
         set(ddblock_curl_ROOT ${CURL_ROOT} $ENV{CURL_ROOT})
         find_package(ddblock_curl 0 EXACT QUIET NAMES CURL)
         unset(ddblock_curl_DIR CACHE)
-        # A library that the user has named wins.
+        # Do not ask for that package if the user has named a library.
         if(ddblock_curl_CONSIDERED_VERSIONS MATCHES "^8[.]" AND NOT CURL_LIBRARY AND NOT CURL_LIBRARY_RELEASE)
             find_package(CURL 8 QUIET)
         endif()
