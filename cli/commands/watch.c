@@ -187,13 +187,16 @@ static bool draw(const struct watch *watch)
     return true;
 }
 
-/* Draws the screen. If we were continued in the background, it stops the process instead, as the
- * terminal would when we set its modes, had we not blocked SIGTTOU (POSIX, "Terminal Access
- * Control"). Losing the foreground is no reason to stop: a "ddblock run" in the same script gives
- * it to its command. Returns false if writing to the terminal fails. */
+/* Draws the screen, unless we were continued in the background. In that case a job of our own
+ * stops, as the terminal would stop it when we set its modes, had we not blocked SIGTTOU (POSIX,
+ * "Terminal Access Control"). A script's job must go on, since a "ddblock run" in that script may
+ * have given the foreground to its command. Returns false if writing to the terminal fails. */
 static bool draw_or_stop(const struct watch *watch)
 {
-    if (!screen_is_taken() && screen_is_in_background() && events_stop_self(SIGTTOU)) {
+    if (!screen_is_taken() && screen_is_in_background()) {
+        if (getpgrp() == getpid()) {
+            (void)events_stop_self(SIGTTOU);
+        }
         return true;
     }
     screen_enter();
@@ -228,7 +231,8 @@ static int take_signals_and_keys(struct watch *watch)
     return -1;
 }
 
-static int show_changes(struct watch *watch)
+/* screen_fd is readable if the reader has a result, or the terminal has input. */
+static int show_changes(struct watch *watch, int screen_fd)
 {
     int status = -1;
 
@@ -245,6 +249,8 @@ static int show_changes(struct watch *watch)
             status = EXIT_OUTPUT;
             break;
         }
+        /* Input that is for another program would wake us again and again. */
+        watch->events.other_fd = screen_is_taken() ? screen_fd : watch->reader.fd;
         events_wait(&watch->events, NULL, REDRAW_MS);
         status = take_signals_and_keys(watch);
     }
@@ -256,6 +262,7 @@ static int watch_locks(void *user, const struct location *location, ddblock_stor
 {
     struct watch *watch = user;
     ddblock_error error = {0};
+    int screen_fd;
     int status;
 
     watch->lines = watch->lines || !screen_is_there();
@@ -268,13 +275,13 @@ static int watch_locks(void *user, const struct location *location, ddblock_stor
                      &error) != DDBLOCK_OK) {
         return fail_with(&error);
     }
-    watch->events.other_fd = watch->lines ? watch->reader.fd : screen_open_events(watch->reader.fd);
-    if (watch->events.other_fd < 0) {
+    screen_fd = watch->lines ? watch->reader.fd : screen_open_events(watch->reader.fd);
+    if (screen_fd < 0) {
         (void)status_set(&error, DDBLOCK_INTERNAL, "cannot create a descriptor for the screen: %s",
                          strerror(errno));
         status = fail_with(&error);
     } else {
-        status = show_changes(watch);
+        status = show_changes(watch, screen_fd);
     }
     if (!reader_stop(&watch->reader)) {
         *store = NULL; /* the reader's thread still uses the store */
