@@ -22,6 +22,7 @@ HAS = {
     "linux": sys.platform == "linux",
     "posix": os.name == "posix",
     "windows": os.name == "nt",
+    "no asan": "libasan" not in os.environ.get("LD_PRELOAD", ""),  # without AddressSanitizer
 }
 
 LOCK_FILES = pytest.mark.needs("linux build", "lock files")
