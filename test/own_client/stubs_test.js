@@ -88,6 +88,34 @@ for (const [acquirePeriodMs, stepMs] of [[20000, 250], [20000, 10000], [500, 125
         console.log(code);`, "FailedToAcquireLock\n"));
 }
 
+/* Node.js 18's mock timers would lose another timer, such as the one that ends a wait, in this test or in the next. */
+test("a wait and a short hold clear only timers that are pending", () => assertPrints(`
+    const { setImmediate } = globalThis;
+    const refuse = (_, done) => Promise.resolve().then(() => done({ code: "ConditionalCheckFailedException" }));
+    const dynamodb = { get: (_, done) => done(null, { Item: {} }), put: refuse, delete: succeed };
+    const client = new (load().FailClosed)({ dynamodb, lockTable: "locks", partitionKey: "id", acquirePeriodMs: 20000 });
+    const pending = new Set();
+
+    globalThis.setTimeout = (callback, ms) =>
+    {
+        const timer = { callback, ms };
+
+        pending.add(timer);
+        return timer;
+    };
+    globalThis.clearTimeout = timer => pending.delete(timer) || console.log("cleared", timer);
+    client.acquireLock("a", { waitMs: 10000 }, error => console.log(error.code));
+    await new Promise(setImmediate);
+    for (const timer of [...pending].sort((a, b) => a.ms - b.ms))
+    {
+        pending.delete(timer);
+        timer.callback();
+    }
+    await new Promise(setImmediate);
+    await (await open({}, { heartbeatPeriodMs: 1000 }).acquireLock("b")).release();
+    await (await open().acquireLock("c")).release();
+    console.log(pending.size, "left");`, "FailedToAcquireLock\n0 left\n"));
+
 test("fake timers that stand still for longer than the lease lose no lock", () => assertPrints(`
     const client = open({}, { leaseDurationMs: 100, heartbeatPeriodMs: 30 });
     const slept = new Promise(resolve => setTimeout(resolve, 1500));

@@ -55,6 +55,17 @@ function later(callback)
     void nextEvent().then(() => soon(callback));
 }
 
+/** Clears a timer of the global setTimeout, if there is one. The mock timers of Node.js 18 lose another timer if they
+ * clear undefined, or a timer that has fired (#clearTimer in its mock_timers.js).
+ * @param {ReturnType<typeof setTimeout> | undefined} timer */
+function clearTimer(timer)
+{
+    if (timer !== undefined)
+    {
+        clearTimeout(timer);
+    }
+}
+
 /* Calls action(callback). Without a callback, returns a promise of the result that action reports. */
 function callBack(action, callback)
 {
@@ -67,4 +78,4 @@ function callBack(action, callback)
     return undefined;
 }
 
-module.exports = { ASYNC_DISPOSE, TIMER_MS_MAX, bind, callBack, later, soon };
+module.exports = { ASYNC_DISPOSE, TIMER_MS_MAX, bind, callBack, clearTimer, later, soon };

@@ -1,7 +1,7 @@
 /* loss-signal.js - lock.signal, an AbortSignal that fires when the lock is lost. */
 "use strict";
 
-const { TIMER_MS_MAX } = require("./async.js");
+const { TIMER_MS_MAX, clearTimer } = require("./async.js");
 
 class LossSignal
 {
@@ -56,7 +56,7 @@ class LossSignal
 
     stopTimer()
     {
-        clearTimeout(this.#leaseTimer);
+        clearTimer(this.#leaseTimer);
     }
 }
 

@@ -1,7 +1,7 @@
 /* poll.js - looks for the release of a lock through the program's own client, while own-client.js waits. */
 "use strict";
 
-const { soon } = require("../async.js");
+const { clearTimer, soon } = require("../async.js");
 const requests = require("../requests.js");
 const { sendThroughConflicts } = require("./conflicts.js");
 
@@ -67,6 +67,7 @@ function pollForRelease(config, found, polled)
     {
         const sentMs = performance.now();
 
+        timer = undefined;
         reading = new AbortController();
         const reply = await look(config, reading.signal);
 
@@ -86,7 +87,7 @@ function pollForRelease(config, found, polled)
     return () =>
     {
         isStopped = true;
-        clearTimeout(timer);
+        clearTimer(timer);
         reading?.abort();
     };
 }

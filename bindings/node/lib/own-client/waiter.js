@@ -4,7 +4,7 @@
 
 const { inspect } = require("util");
 
-const { TIMER_MS_MAX, soon } = require("../async.js");
+const { TIMER_MS_MAX, clearTimer, soon } = require("../async.js");
 const { errorOf, refusalOf, warn, warnOnce, withText } = require("../errors.js");
 const { failsClosed } = require("../implementation.js");
 const requests = require("../requests.js");
@@ -307,10 +307,7 @@ class Waiter
 
     #stopPause()
     {
-        if (this.#pause !== undefined) /* See Ticker.stop for why it must not be undefined. */
-        {
-            clearTimeout(this.#pause);
-        }
+        clearTimer(this.#pause);
         this.#stopPolling?.();
         this.#pause = this.#stopPolling = undefined;
     }
@@ -318,11 +315,8 @@ class Waiter
     #stopTimers()
     {
         this.#stopPause();
-        if (this.#endTimer !== undefined)
-        {
-            clearTimeout(this.#endTimer);
-            this.#endTimer = undefined;
-        }
+        clearTimer(this.#endTimer);
+        this.#endTimer = undefined;
     }
 
     /* If this attempt has interrupted a pause and another waiter is faster, waitOn continues that pause.
