@@ -116,6 +116,46 @@ test("a wait and a short hold clear only timers that are pending", () => assertP
     await (await open().acquireLock("c")).release();
     console.log(pending.size, "left");`, "FailedToAcquireLock\n0 left\n"));
 
+/* Node.js 18's mock timers can clear the wrong timer, and then fire the one that was cancelled. */
+test("a timer that fires after it was cleared sends no request and emits no event", () => assertPrints(`
+    const { setImmediate } = globalThis;
+    const timers = [];
+    const late = [];
+    const note = name => (request, done) => { late.push(name); succeed(request, done); };
+    const methods = { get: note("get"), put: note("put"), delete: note("delete") };
+    const held = (_, done) => { late.push("get"); done(null, { Item: { fencingToken: 1, leaseDurationMs: 5000, guid: "a" } }); };
+    const refuse = (_, done) => { late.push("put"); done({ code: "ConditionalCheckFailedException" }); };
+    const failClosed = new (load().FailClosed)({
+        dynamodb: { ...methods, get: held, put: refuse }, lockTable: "locks", partitionKey: "id", acquirePeriodMs: 20000
+    });
+
+    globalThis.setTimeout = callback => timers.push(callback);
+    globalThis.clearTimeout = () => {};
+    for (const options of [{}, { heartbeatPeriodMs: 1000 }])
+    {
+        const lock = await open(methods, options).acquireLock("a", { hardTimeoutMs: 60000 });
+
+        lock.on("lost", () => late.push("lost")).signal.addEventListener("abort", () => late.push("abort"));
+        await lock.release();
+    }
+    for (const client of [open({ ...methods, get: held }), failClosed])
+    {
+        const stop = new AbortController();
+        const waiting = client.acquireLock("a", { waitMs: 10000, signal: stop.signal }).catch(error => console.log(error.name));
+
+        await new Promise(setImmediate);
+        stop.abort();
+        await waiting;
+    }
+    late.length = 0;
+    timers.splice(0).forEach(callback => callback());
+    await new Promise(setImmediate);
+    console.log(late, timers.length);`, "AbortError\nAbortError\n[] 0\n"));
+
+test("acquireLocks clears no interval that it has not started", () => assertPrints(`
+    globalThis.clearInterval = timer => console.log("cleared", timer);
+    console.log((await open().acquireLocks(["a", "b"])).length);`, "2\n"));
+
 test("fake timers that stand still for longer than the lease lose no lock", () => assertPrints(`
     const client = open({}, { leaseDurationMs: 100, heartbeatPeriodMs: 30 });
     const slept = new Promise(resolve => setTimeout(resolve, 1500));

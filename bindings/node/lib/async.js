@@ -55,14 +55,42 @@ function later(callback)
     void nextEvent().then(() => soon(callback));
 }
 
-/** Clears a timer of the global setTimeout, if there is one. The mock timers of Node.js 18 lose another timer if they
- * clear undefined, or a timer that has fired (#clearTimer in its mock_timers.js).
- * @param {ReturnType<typeof setTimeout> | undefined} timer */
-function clearTimer(timer)
+/* A timer of the global setTimeout, which a program's tests may fake. The mock timers of Node.js 18 take a timer's id for
+ * its place in their queue (#clearTimer in its mock_timers.js), so their clearTimeout can remove another timer and leave
+ * this one. That is why only a pending timer is cleared, and a cancelled one does nothing if it still fires. */
+class Timer
 {
-    if (timer !== undefined)
+    handle; /* what setTimeout has returned */
+    #isPending = true;
+
+    /** @param {() => void} callback @param {number} ms */
+    constructor(callback, ms)
     {
-        clearTimeout(timer);
+        this.handle = setTimeout(() =>
+        {
+            if (this.#isPending)
+            {
+                this.#isPending = false;
+                callback();
+            }
+        }, ms);
+    }
+
+    /** Lets the process end before the timer does.
+     * @returns {this} */
+    unref()
+    {
+        this.handle.unref?.(); /* Fake timers may lack unref. */
+        return this;
+    }
+
+    cancel()
+    {
+        if (this.#isPending)
+        {
+            this.#isPending = false;
+            clearTimeout(this.handle);
+        }
     }
 }
 
@@ -78,4 +106,4 @@ function callBack(action, callback)
     return undefined;
 }
 
-module.exports = { ASYNC_DISPOSE, TIMER_MS_MAX, bind, callBack, clearTimer, later, soon };
+module.exports = { ASYNC_DISPOSE, TIMER_MS_MAX, Timer, bind, callBack, later, soon };

@@ -106,7 +106,10 @@ async function acquireAll(ids, { signal, waitMs, ...options }, { acquire, acquis
     }
     finally
     {
-        clearInterval(timer);
+        if (timer !== undefined) /* See Timer in async.js. */
+        {
+            clearInterval(timer);
+        }
         signal?.removeEventListener("abort", giveUp);
         locks.forEach(lock => lock.removeAllListeners("lost"));
     }

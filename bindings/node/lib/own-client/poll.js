@@ -1,7 +1,7 @@
 /* poll.js - looks for the release of a lock through the program's own client, while own-client.js waits. */
 "use strict";
 
-const { clearTimer, soon } = require("../async.js");
+const { Timer, soon } = require("../async.js");
 const requests = require("../requests.js");
 const { sendThroughConflicts } = require("./conflicts.js");
 
@@ -60,14 +60,13 @@ function pollForRelease(config, found, polled)
     /* Each pause is shortened at random, so that waiters do not all find the lock free at once. */
     function schedule(periodMs, spentMs)
     {
-        timer = setTimeout(() => poll(periodMs), Math.max(0, periodMs * (1 + Math.random()) / 2 - spentMs));
+        timer = new Timer(() => poll(periodMs), Math.max(0, periodMs * (1 + Math.random()) / 2 - spentMs));
     }
 
     async function poll(periodMs)
     {
         const sentMs = performance.now();
 
-        timer = undefined;
         reading = new AbortController();
         const reply = await look(config, reading.signal);
 
@@ -87,7 +86,7 @@ function pollForRelease(config, found, polled)
     return () =>
     {
         isStopped = true;
-        clearTimer(timer);
+        timer.cancel();
         reading?.abort();
     };
 }

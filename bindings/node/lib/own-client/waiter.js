@@ -4,7 +4,7 @@
 
 const { inspect } = require("util");
 
-const { TIMER_MS_MAX, clearTimer, soon } = require("../async.js");
+const { TIMER_MS_MAX, Timer, soon } = require("../async.js");
 const { errorOf, refusalOf, warn, warnOnce, withText } = require("../errors.js");
 const { failsClosed } = require("../implementation.js");
 const requests = require("../requests.js");
@@ -285,9 +285,8 @@ class Waiter
                 this.#take(item, () => this.#wait(Math.max(0, Math.ceil(dueMs - performance.now())), next));
             }, reply => this.#polled(reply));
         }
-        this.#pause = setTimeout(() =>
+        this.#pause = new Timer(() =>
         {
-            this.#pause = undefined;
             this.#pausedMs += this.#failsClosed ? ms : 0;
             this.#stopPause();
             next();
@@ -307,7 +306,7 @@ class Waiter
 
     #stopPause()
     {
-        clearTimer(this.#pause);
+        this.#pause?.cancel();
         this.#stopPolling?.();
         this.#pause = this.#stopPolling = undefined;
     }
@@ -315,8 +314,7 @@ class Waiter
     #stopTimers()
     {
         this.#stopPause();
-        clearTimer(this.#endTimer);
-        this.#endTimer = undefined;
+        this.#endTimer?.cancel();
     }
 
     /* If this attempt has interrupted a pause and another waiter is faster, waitOn continues that pause.
@@ -404,14 +402,13 @@ class Waiter
         this.#hadLastTry = true;
         if (leftMs >= 2 && leftMs <= TIMER_MS_MAX) /* With less, it could overtake the last try. */
         {
-            this.#endTimer = setTimeout(() => this.#reachEnd(), leftMs);
+            this.#endTimer = new Timer(() => this.#reachEnd(), leftMs);
         }
         return Math.floor(leftMs * 3 / 4);
     }
 
     #reachEnd()
     {
-        this.#endTimer = undefined;
         this.#isOver = true;
         if (!this.#isSending)
         {
