@@ -55,41 +55,34 @@ function later(callback)
     void nextEvent().then(() => soon(callback));
 }
 
-/* A timer of the global setTimeout, which a program's tests may fake. The mock timers of Node.js 18 take a timer's id for
- * its place in their queue (#clearTimer in its mock_timers.js), so their clearTimeout can remove another timer and leave
- * this one. That is why only a pending timer is cleared, and a cancelled one does nothing if it still fires. */
+/* A timer of a wait. The mock timers of Node.js 18 take a timer's id for its place in their queue (#clearTimer in its
+ * mock_timers.js), so their clearTimeout can remove another timer and leave this one. That is why only a pending timer is
+ * cleared, and a cancelled one does nothing if it still fires. */
 class Timer
 {
-    handle; /* what setTimeout has returned */
-    #isPending = true;
+    /** @type {"pending" | "fired" | "cancelled"} */
+    #state = "pending";
+    #handle;
 
     /** @param {() => void} callback @param {number} ms */
     constructor(callback, ms)
     {
-        this.handle = setTimeout(() =>
+        this.#handle = setTimeout(() =>
         {
-            if (this.#isPending)
+            if (this.#state !== "cancelled")
             {
-                this.#isPending = false;
+                this.#state = "fired";
                 callback();
             }
         }, ms);
     }
 
-    /** Lets the process end before the timer does.
-     * @returns {this} */
-    unref()
-    {
-        this.handle.unref?.(); /* Fake timers may lack unref. */
-        return this;
-    }
-
     cancel()
     {
-        if (this.#isPending)
+        if (this.#state === "pending")
         {
-            this.#isPending = false;
-            clearTimeout(this.handle);
+            this.#state = "cancelled";
+            clearTimeout(this.#handle);
         }
     }
 }

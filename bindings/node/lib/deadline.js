@@ -1,7 +1,7 @@
 /* deadline.js - the moment at which hardTimeoutMs ends. All locks of one acquireLocks share it. */
 "use strict";
 
-const { TIMER_MS_MAX, Timer } = require("./async.js");
+const { TIMER_MS_MAX } = require("./async.js");
 const { errorOf } = require("./errors.js");
 
 /* As in the library, waiting ends early by a tenth of the hard timeout, but at most by this, to leave time for a reply. */
@@ -57,11 +57,11 @@ class Deadline
         {
             const ms = Math.max(0, Math.floor(this.leftMs));
 
-            timer = new Timer(ms > TIMER_MS_MAX ? schedule : callback, Math.min(ms, TIMER_MS_MAX));
+            timer = setTimeout(ms > TIMER_MS_MAX ? schedule : callback, Math.min(ms, TIMER_MS_MAX));
         };
 
         schedule();
-        return () => timer.cancel();
+        return () => clearTimeout(timer);
     }
 }
 

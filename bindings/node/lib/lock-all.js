@@ -106,10 +106,7 @@ async function acquireAll(ids, { signal, waitMs, ...options }, { acquire, acquis
     }
     finally
     {
-        if (timer !== undefined) /* See Timer in async.js. */
-        {
-            clearInterval(timer);
-        }
+        clearInterval(timer);
         signal?.removeEventListener("abort", giveUp);
         locks.forEach(lock => lock.removeAllListeners("lost"));
     }

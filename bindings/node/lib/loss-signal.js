@@ -1,7 +1,7 @@
 /* loss-signal.js - lock.signal, an AbortSignal that fires when the lock is lost. */
 "use strict";
 
-const { TIMER_MS_MAX, Timer } = require("./async.js");
+const { TIMER_MS_MAX } = require("./async.js");
 
 class LossSignal
 {
@@ -49,13 +49,14 @@ class LossSignal
         }
         else if (Number.isFinite(ms))
         {
-            this.#leaseTimer = new Timer(() => this.timeLease(remainingMs, expired), Math.min(ms, TIMER_MS_MAX)).unref();
+            this.#leaseTimer = setTimeout(() => this.timeLease(remainingMs, expired), Math.min(ms, TIMER_MS_MAX));
+            this.#leaseTimer.unref?.(); /* Fake timers may lack unref. */
         }
     }
 
     stopTimer()
     {
-        this.#leaseTimer?.cancel();
+        clearTimeout(this.#leaseTimer);
     }
 }
 

@@ -4,7 +4,7 @@
  * This file does not stop the heartbeats. The code that sends them treats the option as maxHoldMs. */
 "use strict";
 
-const { TIMER_MS_MAX, Timer } = require("./async.js");
+const { TIMER_MS_MAX } = require("./async.js");
 
 class TimeLimit
 {
@@ -41,8 +41,8 @@ class TimeLimit
     {
         const leftMs = Math.max(0, this.#config.maximumDurationMs - this.#elapsedMs);
 
-        this.#timer = new Timer(() => (this.isOver ? this.emitIfDue() : this.#schedule()), Math.min(leftMs + 1, TIMER_MS_MAX));
-        this.#timer.unref();
+        this.#timer = setTimeout(() => (this.isOver ? this.emitIfDue() : this.#schedule()), Math.min(leftMs + 1, TIMER_MS_MAX));
+        this.#timer.unref?.(); /* Fake timers may lack unref. */
     }
 
     /* Emits the event if the time is over, but only once, and never after stop(). */
@@ -60,7 +60,7 @@ class TimeLimit
     stop()
     {
         this.#isStopped = true;
-        this.#timer.cancel();
+        clearTimeout(this.#timer);
     }
 }
 
