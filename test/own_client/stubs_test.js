@@ -88,6 +88,32 @@ for (const [acquirePeriodMs, stepMs] of [[20000, 250], [20000, 10000], [500, 125
         console.log(code);`, "FailedToAcquireLock\n"));
 }
 
+/* Each stub of setTimeout ignores the delay. The second part runs once the wait has begun. */
+const HURRIED_TIMERS = {
+    "fires without delay": ["callback => realSetTimeout(callback, 0)", ""],
+    "fires at once": ["callback => callback()", ""],
+    "fires in a microtask": ["callback => Promise.resolve().then(callback)", ""],
+    "has only its first callback called": ["callback => timers.push(callback)", "timers[0]();"],
+    "has only its last callback called": ["callback => timers.push(callback)", "timers.at(-1)();"]
+};
+
+for (const [how, [stub, drive]] of Object.entries(HURRIED_TIMERS))
+{
+    test(`a fail-closed wait makes its last try if setTimeout ${how}`, () => assertPrints(`
+        const realSetTimeout = setTimeout;
+        const timers = [];
+        let puts = 0;
+        const put = (_, done) => done(++puts === 1 ? { code: "ConditionalCheckFailedException" } : null);
+        const dynamodb = { get: succeed, put, delete: succeed };
+        const client = new (load().FailClosed)({ dynamodb, lockTable: "locks", partitionKey: "id", acquirePeriodMs: 500 });
+
+        globalThis.setTimeout = ${stub};
+        globalThis.clearTimeout = () => {};
+        client.acquireLock("a", { waitMs: 500 }, error => console.log(error?.code ?? "acquired", puts));
+        await new Promise(setImmediate);
+        ${drive}`, "acquired 2\n"));
+}
+
 /* Node.js 18's mock timers would lose another timer, such as the one that ends the wait. */
 test("a wait clears no timer that has fired", () => assertPrints(`
     const { setImmediate } = globalThis;

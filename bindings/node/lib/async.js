@@ -77,9 +77,14 @@ class Timer
         }, ms);
     }
 
+    get isPending()
+    {
+        return this.#state === "pending";
+    }
+
     cancel()
     {
-        if (this.#state === "pending")
+        if (this.isPending)
         {
             this.#state = "cancelled";
             clearTimeout(this.#handle);

@@ -69,7 +69,7 @@ class Waiter
     #takeOverWaitMs;
     #holder;  /* the holder at the last read */
     #pause;   /* a timer before the next attempt */
-    #endTimer; /* see #nextPeriodMs */
+    #endTimer; /* see #scheduleRetry */
     #isOver = false; /* that timer has fired */
     #polls;   /* whether it looks for a release during a pause */
     #pollsWork = false; /* the latest poll that has ended was successful */
@@ -377,7 +377,7 @@ class Waiter
         }
         else if (this.#failsClosed)
         {
-            this.#after(this.#nextPeriodMs(), () => (this.#hadLastTry && this.#pollsWork ? this.#refuseAtEnd() : this.#take()));
+            this.#scheduleRetry();
         }
         else
         {
@@ -385,32 +385,53 @@ class Waiter
         }
     }
 
-    /** Returns the pause before the next attempt on a fail-closed lock. As in the library, a wait that would sleep until its
-     * end tries once more, early enough for the reply to arrive in time. That write is skipped if polls work, since they
-     * would find a free lock.
+    /* Schedules the next attempt on a fail-closed lock. As in the library, a wait that would sleep until its end tries once
+     * more, early enough for the reply to arrive in time.
      *
-     * The timer for the end starts now, because a test's fake timers may jump past the last try and the end at once.
-     * @returns {number} */
-    #nextPeriodMs()
+     * The timer for the end starts now, because a test's fake timers may jump past the last try and the end at once. It is
+     * created second, because a test that skips delays runs timers in the order of their creation. */
+    #scheduleRetry()
     {
         const leftMs = this.#leftMs;
 
         if (this.#hadLastTry || leftMs > this.#acquirePeriodMs)
         {
-            return this.#acquirePeriodMs;
+            this.#after(this.#acquirePeriodMs, () => this.#retry());
+            return;
         }
         this.#hadLastTry = true;
-        if (leftMs >= 2 && leftMs <= TIMER_MS_MAX) /* With less, it could overtake the last try. */
+        this.#after(Math.floor(leftMs * 3 / 4), () => this.#retry());
+        const pause = this.#pause;
+
+        if (pause?.isPending && leftMs <= TIMER_MS_MAX)
         {
-            this.#endTimer = new Timer(() => this.#reachEnd(), leftMs);
+            this.#endTimer = new Timer(() => this.#reachEnd(pause), leftMs);
         }
-        return Math.floor(leftMs * 3 / 4);
     }
 
-    #reachEnd()
+    /* The last try is skipped if polls work, since they would find a free lock. */
+    #retry()
+    {
+        if (this.#hadLastTry && this.#pollsWork)
+        {
+            this.#refuseAtEnd();
+        }
+        else
+        {
+            this.#take();
+        }
+    }
+
+    /** @param {Timer} lastPause If a test fires only the latest timer, this is still pending, and the last try is made now. */
+    #reachEnd(lastPause)
     {
         this.#isOver = true;
-        if (!this.#isSending)
+        if (lastPause.isPending)
+        {
+            this.#stopPause();
+            this.#retry();
+        }
+        else if (!this.#isSending)
         {
             this.#refuse();
         }
