@@ -1,4 +1,4 @@
-"""What the Markdown and the manual pages of the C reference share: links, versions and text."""
+"""What the Markdown and the manual pages of the C reference share: links and text."""
 
 from __future__ import annotations
 
@@ -23,10 +23,6 @@ REFERENCE = re.compile(
 COMMON = ("ddblock_status", "ddblock_error")
 # A longer list of the entries that mention a name helps no more than the index does.
 BACK_LINKS_MAX = 5
-VERSIONS_NOTICE = """\
-# The version that brought each public name of the C headers. scripts/reference adds new names with
-# the version in ddblock.h, and keeps the lines of earlier versions.
-"""
 
 
 class Block(NamedTuple):
@@ -75,7 +71,7 @@ def is_options(entry: Entry) -> bool:
 
 
 class Api:
-    def __init__(self, directory: Path, versions: Path) -> None:
+    def __init__(self, directory: Path) -> None:
         self.headers = c_headers.read(directory)
         self.header_of = {
             entry: header
@@ -88,17 +84,10 @@ class Api:
         self.named = {entry.name: entry for entry in self.parent}
         self.mentions = {entry: self.mentioned_by(entry) for entry in self.header_of}
 
-        current = self.named["DDBLOCK_VERSION"].declaration.split('"')[1]
-        self.since = dict.fromkeys(self.named, current)
-        for version, name in re.findall(r"(?m)^([\d.]+) (.*)", versions.read_text("utf-8")):
-            if version != current:
-                self.since[name] = version
         if problems := "\n".join(self.problems()):
             sys.exit(problems)
 
     def problems(self) -> Iterator[str]:
-        for name in self.since.keys() - self.named.keys():
-            yield f"{name} was released in {self.since[name]}, but is not in the headers"
         for name, entry in self.named.items():
             if not entry.comment and entry.kind != "enumvalue":
                 yield f"{name} needs a comment"
@@ -108,13 +97,6 @@ class Api:
             for word in REFERENCE.findall(entry.comment):
                 if re.match(r"(?i)ddblock_\w", word) and word not in self.named:
                     yield f"the comment of {name} mentions {word}, which does not exist"
-
-    def versions(self) -> str:
-        def release_order(name: str) -> tuple[list[int], str]:
-            return [int(part) for part in self.since[name].split(".")], name
-
-        lines = (f"{self.since[name]} {name}\n" for name in sorted(self.since, key=release_order))
-        return VERSIONS_NOTICE + "".join(lines)
 
     def find(self, word: str, header: Header, context: Entry | None) -> Entry | None:
         """Returns what a word in a comment of a header means: a name, a field nearby, or an option.
@@ -152,15 +134,3 @@ class Api:
             found |= users
         found -= {entry, *(self.named[name] for name in COMMON)}
         return sorted(found, key=lambda each: each.name.lower())
-
-    def since_note(self, entry: Entry) -> str:
-        """Names the version that added an entry, unless the first one had it."""
-        since = self.since[entry.name]
-        return "" if since == "0.1.0" else f"Since {since}."
-
-    def comment_with_version(self, member: Entry) -> str:
-        """Adds the version to the comment of a member that is newer than its struct or enum."""
-        since = self.since[member.name]
-        if since == self.since[self.parent[member].name]:
-            return member.comment
-        return f"{member.comment} (Since {since}.)".strip()

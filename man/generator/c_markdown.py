@@ -75,13 +75,9 @@ class Page:
 
     def members(self, entry: Entry) -> Iterator[str]:
         for member in entry.members:
-            if comment := self.api.comment_with_version(member):
-                first, *rest = self.comment(comment, member)
+            if member.comment:
+                first, *rest = self.comment(member.comment, member)
                 yield item("- ", [f"`{member.short_name}`: {first}", *rest])
-
-    def since(self, entry: Entry) -> str:
-        note = self.api.since_note(entry)
-        return note and f"*{note}*"
 
     def entry(self, entry: Entry) -> Iterator[str]:
         description, result = description_and_result(entry)
@@ -94,11 +90,11 @@ class Page:
         # The text above already links to what it mentions.
         others = (each for each in self.api.related(entry) if each not in self.api.mentions[entry])
         related = ", ".join(self.link(each.name, each) for each in others)
-        yield wrap(f"{self.since(entry)} {related and f'See also {related}.'}".strip())
+        yield wrap(related and f"See also {related}.")
         if is_options(entry):
             for option in entry.members:
                 yield f"#### {title_of(option)}"
-                yield f"`{option.declaration}` {self.since(option)}".strip()
+                yield f"`{option.declaration}`"
                 yield from self.comment(option.comment, option)
 
     def index(self, header: Header) -> str:

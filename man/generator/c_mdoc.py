@@ -73,16 +73,12 @@ def entry_page(api: Api, entry: Entry, notes: str) -> Iterator[str]:
     yield from beginning(entry.name, summary(entry).replace("`", ""), entry.declaration)
     yield from comment(description)
     macro = "Dv" if entry.kind == "enum" else "Va"
-    yield from terms(
-        (f"{macro} {member.short_name}", api.comment_with_version(member))
-        for member in entry.members
-    )
+    yield from terms((f"{macro} {member.short_name}", member.comment) for member in entry.members)
     for title, text in ("RETURN VALUES", result), ("NOTES", notes):
         if text:
             yield from [f".Sh {title}", *comment(text)]
     related = [each.name for each in api.related(entry) if each.kind != "define"]
     yield ".Sh SEE ALSO\n" + " ,\n".join(f".Xr {name} 3" for name in ["ddblock", *related])
-    yield f".Sh HISTORY\n.Nm\nfirst appeared in ddblock {api.since[entry.name]}."
 
 
 def main_page(api: Api) -> Iterator[str]:
@@ -104,7 +100,7 @@ def main_page(api: Api) -> Iterator[str]:
     for name, entry in api.named.items():
         if entry.kind == "define":
             yield from [f".Ss {name}", code(entry.declaration), ".Pp"]
-            yield from comment(f"{entry.comment}\n\n{api.since_note(entry)}".strip())
+            yield from comment(entry.comment)
     yield ".Sh SEE ALSO\n.Xr ddblock 1 ,\n.Xr ddblock 7"
 
 

@@ -17,7 +17,6 @@ import python_api
 HEADERS = Path("include/ddblock")
 MAN = Path("man")
 C_PAGES = MAN / "c"
-C_VERSIONS = MAN / "generator/c_versions.txt"
 PYTHON = Path("bindings/python/ddblock")
 REFERENCE = Path("docs/reference")
 
@@ -35,8 +34,7 @@ def mdoc(source: Path, text: str) -> str:
 
 
 def generate_c() -> Iterator[tuple[Path, str]]:
-    api = c_api.Api(HEADERS, C_VERSIONS)
-    yield C_VERSIONS, api.versions()
+    api = c_api.Api(HEADERS)
     for name, text in c_markdown.convert(api):
         yield REFERENCE / name, markdown(HEADERS, text)
     date_line = (MAN / "ddblock.7").read_text("utf-8").splitlines()[0]

@@ -176,7 +176,7 @@ use_copy_of_reference() {
     [ "$(grep -c '^\.Xr ddblock_.*_options' man/c/ddblock_lock_fd_clear.3)" = 1 ]
 }
 
-@test "the reference notices a new function, asks for its comment, and gives it the current version" {
+@test "the reference notices a new function, asks for its comment, and gives it a page" {
     use_copy_of_reference
     echo 'DDBLOCK_API ddblock_status ddblock_new(void);' >>include/ddblock/lock.h
     run -1 scripts/reference
@@ -185,8 +185,7 @@ use_copy_of_reference() {
     run -1 scripts/reference --check
     [[ $output == *'c-lock.md is out of date'* ]]
     scripts/reference
-    grep -F "first appeared in $("$DDBLOCK" --version)." man/c/ddblock_new.3
-    grep -F 'first appeared in ddblock 0.3.0.' man/c/ddblock_group_fd.3
+    grep -Fx 'Is new.' man/c/ddblock_new.3
 }
 
 # The options that are allowed in the configuration file, by the tool's own errors.
