@@ -43,7 +43,7 @@ compile() {
 shared() {
     # shellcheck disable=SC2046
     compile "$2" "$1" $(pkg-config --libs ddblock)
-    ldd ./first_lock | grep -q libddblock.so.0
+    ldd ./first_lock | grep -q libddblock.so.1
 }
 
 archive() {
@@ -103,7 +103,7 @@ documented() {
     command=$(sed -n 's/^\$ \(cc .*pkg-config.*\)/\1/p' "$ROOT/docs/install.md")
     sed -n '/^```c$/,/^```$/{/^```$/q;/^```/d;p}' "$ROOT/README.md" >program.c
     bash -c "$command"
-    ldd ./program | grep -q libddblock.so.0
+    ldd ./program | grep -q libddblock.so.1
 }
 
 @test "without root, as install.md says: the shell, pkg-config and a program find the files" {
@@ -126,7 +126,7 @@ both_ways() {
     shift
     # shellcheck disable=SC2046
     "$@" $(pkg-config --cflags --libs ddblock) -o "$name"
-    ldd "./$name" | grep -q libddblock.so.0
+    ldd "./$name" | grep -q libddblock.so.1
     # shellcheck disable=SC2046
     "$@" $(pkg-config --cflags ddblock) "$PREFIX/lib/libddblock.a" \
         $(pkg-config --libs sqlite3) -pthread -o "$name"
@@ -296,15 +296,12 @@ find_version() {
 @test "both libraries have the public names and no others" {
     for library in libddblock.so libddblock.a; do
         # shellcheck disable=SC2046
-        nm -g $([ $library = libddblock.so ] && echo -D) --defined-only "$PREFIX/lib/$library" | awk 'NF == 3 && $2 != "A" { sub(/@.*/, "", $3); print $3 }' |
+        nm -g $([ $library = libddblock.so ] && echo -D) --defined-only "$PREFIX/lib/$library" | awk 'NF == 3 { print $3 }' |
             sort >"names-$library"
         grep -q '^ddblock_acquire$' "names-$library"
         [ "$(grep -cv '^ddblock_' "names-$library")" -eq 0 ]
     done
     diff names-libddblock.so names-libddblock.a
-    nm -D "$PREFIX/lib/libddblock.so" | grep -q ' ddblock_acquire@@DDBLOCK_0$'
-    # Debian's package is not built while its list lacks one: scripts/deb.
-    diff names-libddblock.so <(sed -n 's/^ \(ddblock_.*\)@.*/\1/p' "$ROOT/debian/libddblock0.symbols" | sort)
 }
 
 @test "zsh looks for completions where they were installed" {

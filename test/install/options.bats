@@ -36,7 +36,7 @@ link() {
 @test "every public function remains, and those for files name the option" {
     cd "$BATS_TEST_TMPDIR"
     diff <(nm -gj --defined-only "$ARCHIVE" | sort) \
-        <(sed -n 's/^ \(ddblock_.*\)@.*/\1/p' "$ROOT/debian/libddblock0.symbols" | sort)
+        <(sed -n "s/.*<elf-symbol name='\([^']*\)'.*/\1/p" "$ROOT/src/ddblock.abi" | sort)
     lacks_lock_files "$PROJECT/build/stores"
 }
 
