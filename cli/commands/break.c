@@ -9,7 +9,6 @@
 #include "commands/frame.h"
 #include "commands/question.h"
 #include "conventions/bounds.h"
-#include "conventions/other_clients.h"
 #include "inspect/holder.h"
 #include "inspect/paused.h"
 #include "lock/waiting.h"
@@ -213,10 +212,10 @@ static ddblock_status show_and_break(ddblock_store *store, const struct location
     (void)fflush(stdout); /* the report must appear before the messages on standard error */
     if (info.kind == DDBLOCK_ITEM_ABSENT || info.kind == DDBLOCK_ITEM_RELEASED) {
         say("%s is %s: there is nothing to break", location->shown,
-            names_other_client(info.defect) ? "not held by ddblock" : "free");
+            info.by_other_client ? "not held by ddblock" : "free");
         return DDBLOCK_OK;
     }
-    if (info.kind == DDBLOCK_ITEM_BAD && names_other_client(info.defect)) {
+    if (info.kind == DDBLOCK_ITEM_BAD && info.by_other_client) {
         return status_set(error, DDBLOCK_BAD_ITEM, "nothing was broken: %s", info.defect);
     }
     if (info.kind == DDBLOCK_ITEM_BAD) {

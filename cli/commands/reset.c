@@ -6,7 +6,6 @@
 #include "commands/commands.h"
 #include "commands/frame.h"
 #include "commands/question.h"
-#include "conventions/other_clients.h"
 #include "ddblock_private.h"
 #include "inspect/job_state.h"
 #include "output/exit.h"
@@ -62,7 +61,7 @@ static ddblock_status show_and_reset(ddblock_store *store, const struct location
     if (info.fencing_token == 0 && job_is_damaged(&job)) {
         return status_set(
             error, DDBLOCK_BAD_ITEM, "%s",
-            names_other_client(info.defect)
+            info.by_other_client
                 ? info.defect
                 : "the lock itself is damaged, which a reset cannot repair: correct its "
                   "item, or delete it and use \"ddblock raise\"");

@@ -6,7 +6,6 @@
 #include "base/text.h"
 #include "commands/commands.h"
 #include "commands/frame.h"
-#include "conventions/other_clients.h"
 #include "ddblock_private.h"
 #include "inspect/paused.h"
 #include "output/exit.h"
@@ -64,7 +63,7 @@ static int print_data(const char *shown, const ddblock_info *info)
 {
     char text[4 * DDBLOCK_DATA_SIZE + 8];
 
-    if (info->data_size == 0 && names_other_client(info->defect)) {
+    if (info->data_size == 0 && info->by_other_client) {
         say("%s: %s", shown, info->defect);
         return EXIT_NOT_ACQUIRED;
     }

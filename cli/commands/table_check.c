@@ -46,10 +46,11 @@ static void print_finding(void *user, const ddblock_finding *finding)
 
 /* A mistake in the profile is no difference of the table, so it goes to standard error. The rest of
  * the library's log is dropped. */
-static void say_profile_warning(ddblock_log_level level, enum log_topic topic, const char *message)
+static void say_profile_warning(void *user, ddblock_log_level level, ddblock_log_topic topic,
+                                const char *message)
 {
-    if (topic == LOG_TOPIC_PROFILE) {
-        message_log()->write(level, topic, message);
+    if (topic == DDBLOCK_TOPIC_PROFILE) {
+        message_log(user, level, topic, message);
     }
 }
 
@@ -101,11 +102,9 @@ static int check(const struct location *location)
     struct examination examination = {.given = location_given_types(location)};
     ddblock_error error = {0};
     bool told = false;
-    struct topic_log log = {.write = say_profile_warning};
     ddblock_status status;
 
-    dynamodb.log = topic_log_write;
-    dynamodb.log_user = &log;
+    dynamodb.topic_log = say_profile_warning;
     status = table_examine_for_tool(&dynamodb, examination, print_finding, &told, &error);
     /* If something else is already wrong, the read would only report the same error. */
     if (status == DDBLOCK_OK) {

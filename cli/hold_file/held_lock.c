@@ -181,7 +181,7 @@ static void release_through(ddblock_client *client, const struct hold_file *file
     }
 }
 
-static void release_through_new_store(const struct hold_file *file, struct topic_log *log,
+static void release_through_new_store(const struct hold_file *file, ddblock_topic_log_function log,
                                       struct release_attempt *attempt)
 {
     ddblock_store *store = NULL;
@@ -223,12 +223,12 @@ static bool try_credentials(struct hold_file *file, const struct step_environmen
 
     /* If a second attempt can follow, the first one logs nothing. It would otherwise warn of
      * missing credentials, although the second attempt can succeed with other ones. */
-    release_through_new_store(file, has_own ? NULL : message_log(), attempt);
+    release_through_new_store(file, has_own ? NULL : message_log, attempt);
     if (!has_own || !(is_denied(attempt) || (attempt->missed && changed)) ||
         !step_environment_use_own(step, file)) {
         return changed;
     }
-    release_through_new_store(file, message_log(), &second);
+    release_through_new_store(file, message_log, &second);
     if (second.status == DDBLOCK_OK || !attempt->missed) {
         *attempt = second;
     }

@@ -3,7 +3,6 @@
 
 #include <inttypes.h>
 
-#include "conventions/other_clients.h"
 #include "inspect/holder.h"
 #include "inspect/names.h"
 #include "inspect/paused.h"
@@ -11,13 +10,13 @@
 bool cells_is_free(const ddblock_info *info)
 {
     return info->kind == DDBLOCK_ITEM_ABSENT ||
-           (info->kind == DDBLOCK_ITEM_RELEASED && !names_other_client(info->defect));
+           (info->kind == DDBLOCK_ITEM_RELEASED && !info->by_other_client);
 }
 
 /* What may be another client's lock is called neither "free" nor "no lock", unlike in JSON. */
 static const char *state_text(const struct listed *lock)
 {
-    if (!info_is_held(&lock->info) && names_other_client(lock->info.defect)) {
+    if (!info_is_held(&lock->info) && lock->info.by_other_client) {
         return "unknown";
     }
     return info_is_pause(&lock->info) ? "paused" : state_word(&lock->info, lock->stale);

@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "base/clock.h"
-#include "conventions/other_clients.h"
 #include "conventions/owner.h"
 #include "inspect/holder.h"
 #include "inspect/job_state.h"
@@ -62,7 +61,7 @@ static void tell_state(const struct reporter *reporter, const struct listed *loc
         tell(reporter, lock, "is %s", pause_text(pause, &lock->info, clock_wall_ms()));
     } else if (info_is_held(&lock->info)) {
         tell(reporter, lock, "is held by %s", holder_text(holder, sizeof(holder), &lock->info));
-    } else if (lock->info.kind == DDBLOCK_ITEM_BAD && !names_other_client(lock->info.defect)) {
+    } else if (lock->info.kind == DDBLOCK_ITEM_BAD && !lock->info.by_other_client) {
         tell(reporter, lock, "is not a well-formed lock");
     }
 }
@@ -70,7 +69,7 @@ static void tell_state(const struct reporter *reporter, const struct listed *loc
 static void tell_other_client(const struct reporter *reporter, const struct listed *lock,
                               const char *defect_before)
 {
-    if (lock->info.defect != defect_before && names_other_client(lock->info.defect)) {
+    if (lock->info.defect != defect_before && lock->info.by_other_client) {
         tell(reporter, lock, "may be in use: %s", lock->info.defect);
     }
 }

@@ -7,7 +7,6 @@
 
 #include "base/clock.h"
 #include "conventions/liveness.h"
-#include "conventions/other_clients.h"
 #include "inspect/paused.h"
 
 enum { WIDE_TERMINAL = 100 };
@@ -42,7 +41,7 @@ static char *with_token(char *target, size_t size, const char *owner, const ddbl
 {
     if (holder->fencing_token != 0) {
         (void)snprintf(target, size, "%s (token %" PRIu64 ")", owner, holder->fencing_token);
-    } else if (holder->kind == DDBLOCK_ITEM_BAD && names_other_client(holder->defect)) {
+    } else if (holder->kind == DDBLOCK_ITEM_BAD && holder->by_other_client) {
         (void)snprintf(target, size, "%s (another lock client)", owner);
     } else {
         (void)snprintf(target, size, "%s (fail-closed)", owner);

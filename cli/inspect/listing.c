@@ -121,7 +121,6 @@ ddblock_status listing_add_job(struct listing *listing, const ddblock_id *id,
     size_t job_size = job != NULL && (job_exists(job) || job->success_unix_ms != 0)
                           ? sizeof(*job) + sizeof(*schedule)
                           : 0;
-    size_t data_size = info->data_size + info->reason_size;
     int64_t now_unix_ms = clock_wall_ms();
     struct listed lock = {.id = *id, .info = info_after_pause(info, now_unix_ms)};
     ddblock_status status = grow(listing, error);
@@ -132,7 +131,7 @@ ddblock_status listing_add_job(struct listing *listing, const ddblock_id *id,
     if (status != DDBLOCK_OK) {
         return status;
     }
-    lock.memory = malloc(job_size + id->partition.size + id->sort.size + data_size + name_size);
+    lock.memory = malloc(job_size + id->partition.size + id->sort.size + name_size);
     if (lock.memory == NULL) {
         return status_set(error, DDBLOCK_NO_MEMORY, "out of memory");
     }
@@ -145,7 +144,6 @@ ddblock_status listing_add_job(struct listing *listing, const ddblock_id *id,
     }
     lock.id.partition.data = copy(&to, id->partition.data, id->partition.size);
     lock.id.sort.data = copy(&to, id->sort.data, id->sort.size);
-    lock.info.data = copy(&to, info->data, data_size);
     lock.name = copy(&to, name, name_size);
     lock.seen = clock_now();
     lock.last_token = info->fencing_token;

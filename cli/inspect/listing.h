@@ -10,13 +10,12 @@
 #include "base/time.h"
 #include "values/key.h"
 
-/* Limits memory use: a listed lock takes about 1 KiB, so a full listing takes 100 MiB. */
+/* Limits memory use: a listed lock takes about 1.5 KiB, so a full listing takes 150 MiB. */
 enum { LISTING_MAX = 100 * 1000 };
 
 struct listed {
     ddblock_id id; /* its keys point into the member "memory" */
-    /* info.data points into "memory". If a pause had already ended when the item was read, info
-     * shows a released lock. */
+    /* If a pause had already ended when the item was read, info shows a released lock. */
     ddblock_info info;
     ddblock_job *job;              /* points into "memory"; NULL if the lock has no job */
     struct job_schedule *schedule; /* points into "memory"; NULL if job is NULL */

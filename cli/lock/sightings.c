@@ -46,19 +46,11 @@ static struct sightings_file sightings;
  * different regions, accounts or endpoints do not overwrite each other's line. */
 static uint64_t mix_table(uint64_t hash, const struct location *location)
 {
-    /* Version 0.1.0 mixes in only the first four variables. The others are mixed in only if they
-     * are set, so that both versions normally find the same line. */
-    enum { ALWAYS_MIXED = 4 };
-
     hash = hash_mix_text(hash, location->region);
     hash = hash_mix_text(hash, location->endpoint);
     hash = hash_mix_text(hash, location->profile);
     for (size_t i = 0; i < AWS_VARIABLE_COUNT; i++) {
-        const char *value = getenv(aws_variables[i].name);
-
-        if (i < ALWAYS_MIXED || value != NULL) {
-            hash = hash_mix_text(hash, value);
-        }
+        hash = hash_mix_text(hash, getenv(aws_variables[i].name));
     }
     return hash;
 }

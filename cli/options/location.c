@@ -282,18 +282,17 @@ ddblock_status location_open_existing(const struct location *location, ddblock_s
                           "there is no lock file \"%s\"; \"run\" and \"acquire\" create one",
                           escape_string(shown, sizeof(shown), location->file));
     }
-    return location_open(location, location->kind == LOCATION_TABLE ? message_log() : NULL,
-                         ret_store, error);
+    return location_open(location, location->kind == LOCATION_TABLE ? message_log : NULL, ret_store,
+                         error);
 }
 
-ddblock_status location_open(const struct location *location, struct topic_log *log,
+ddblock_status location_open(const struct location *location, ddblock_topic_log_function log,
                              ddblock_store **ret_store, ddblock_error *error)
 {
     if (location->kind == LOCATION_TABLE) {
         ddblock_dynamodb_options options = location_dynamodb_options(location);
 
-        options.log = log != NULL ? topic_log_write : NULL;
-        options.log_user = log;
+        options.topic_log = log;
         return ddblock_store_open_dynamodb(&options, ret_store, error);
     } else {
         ddblock_file_options options;
@@ -301,8 +300,7 @@ ddblock_status location_open(const struct location *location, struct topic_log *
         ddblock_file_options_init(&options);
         options.path = location->file;
         options.life = location->life;
-        options.log = log != NULL ? topic_log_write : NULL;
-        options.log_user = log;
+        options.topic_log = log;
         return ddblock_store_open_file(&options, ret_store, error);
     }
 }

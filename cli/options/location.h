@@ -110,7 +110,7 @@ ddblock_status location_open_existing(const struct location *location, ddblock_s
                                       ddblock_error *error);
 
 /* Opens the store; log may be NULL. */
-ddblock_status location_open(const struct location *location, struct topic_log *log,
+ddblock_status location_open(const struct location *location, ddblock_topic_log_function log,
                              ddblock_store **ret_store, ddblock_error *error);
 
 #endif

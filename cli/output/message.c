@@ -208,14 +208,15 @@ void say_over(const char *text)
 }
 
 /* True if one of the tool's own events reports the same as the log line. */
-static bool is_told_by_event(enum log_topic topic)
+static bool is_told_by_event(ddblock_log_topic topic)
 {
-    return topic == LOG_TOPIC_TROUBLE ||
-           (topic == LOG_TOPIC_SUCCESS && message_is_told(MESSAGE_ACQUIRED));
+    return topic == DDBLOCK_TOPIC_TROUBLE ||
+           (topic == DDBLOCK_TOPIC_SUCCESS && message_is_told(MESSAGE_ACQUIRED));
 }
 
-static void say_log(ddblock_log_level level, enum log_topic topic, const char *message)
+void message_log(void *user, ddblock_log_level level, ddblock_log_topic topic, const char *message)
 {
+    (void)user;
     if (level > DDBLOCK_LOG_INFO || is_told_by_event(topic)) {
         return;
     }
@@ -223,15 +224,10 @@ static void say_log(ddblock_log_level level, enum log_topic topic, const char *m
         say_event(MESSAGE_TROUBLE, "%s", message);
     } else {
         /* A hazard, such as two holders, is a warning that even --quiet does not hide. */
-        say_event(topic == LOG_TOPIC_HAZARD ? MESSAGE_WARNING : MESSAGE_LIBRARY, "%s", message);
+        bool is_hazard = topic == DDBLOCK_TOPIC_HAZARD || topic == DDBLOCK_TOPIC_FILE_SYSTEM;
+
+        say_event(is_hazard ? MESSAGE_WARNING : MESSAGE_LIBRARY, "%s", message);
     }
-}
-
-struct topic_log *message_log(void)
-{
-    static struct topic_log log = {.write = say_log};
-
-    return &log;
 }
 
 char *utc_time(char *target, int64_t unix_ms)

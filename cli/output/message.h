@@ -89,8 +89,8 @@ void message_finish(void);
  * KiB. */
 void say_over(const char *text);
 
-/* The log that prints the library's lines. */
-struct topic_log *message_log(void);
+/* Prints a line of the library's log. This is a ddblock_topic_log_function, and ignores user. */
+void message_log(void *user, ddblock_log_level level, ddblock_log_topic topic, const char *message);
 
 enum { UTC_TIME_SIZE = sizeof("-2147483648-01-01T00:00:00.000Z") };
 

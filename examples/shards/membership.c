@@ -35,10 +35,9 @@ static bool looks_dead(struct watch *watch, const ddblock_info *info)
 static struct member parse_member(const ddblock_info *info)
 {
     struct member member = {.shard_count = (int)info->data_size}; /* A free slot has no data. */
-    const char *data = info->data; /* Later calls reuse this buffer, so parse it at once. */
 
     for (int shard = 0; shard < member.shard_count; shard++) {
-        member.claims.has[shard] = data[shard] == '1';
+        member.claims.has[shard] = info->data[shard] == '1';
     }
     return member;
 }

@@ -50,8 +50,12 @@ typedef struct ddblock_table_options {
     ddblock_key_type partition_type;
     /* The type of the sort key. Set it if and only if the store's options name a sort key. */
     ddblock_key_type sort_type;
-    /* How long to wait until the table is active. The default is 5 minutes. */
-    int64_t timeout_ms;
+    /* With this flag, an existing table with these keys is accepted. Its tags and deletion
+     * protection stay as they are, and a warning is logged if they may not be as requested. */
+    int if_not_exists;
+    /* With this flag, TTL is turned on, so that DynamoDB deletes locks once their forget_ms has
+     * elapsed. */
+    int forget;
     /* With this flag, the table cannot be deleted until its protection is turned off. */
     int deletion_protection;
     /* With this flag, DynamoDB keeps continuous backups. A restored table would issue tokens
@@ -61,16 +65,12 @@ typedef struct ddblock_table_options {
     const ddblock_tag *tags;
     /* The number of tags. The default is 0. */
     size_t tag_count;
+    /* How long to wait until the table is active. The default is 5 minutes. */
+    int64_t timeout_ms;
     /* An optional function that is called periodically during the wait, on the caller's thread. */
     void (*progress)(void *user, int64_t waited_ms);
     /* The first argument of the progress function. */
     void *progress_user;
-    /* With this flag, an existing table with these keys is accepted. Its tags and deletion
-     * protection stay as they are, and a warning is logged if they may not be as requested. */
-    int64_t if_not_exists;
-    /* With this flag, TTL is turned on, so that DynamoDB deletes locks once their forget_ms has
-     * elapsed. */
-    int64_t forget;
 } ddblock_table_options;
 
 /* Sets the options of a new table to their defaults. */

@@ -76,7 +76,7 @@ typedef struct ddblock_run {
      * unknown. */
     int64_t took_ms;
     /* If this is not 0, the run was outside the schedule. */
-    int64_t again;
+    int again;
     /* The host name, or the client's owner if one was given. It is not escaped. */
     char host[64];
 } ddblock_run;
@@ -125,8 +125,7 @@ DDBLOCK_API ddblock_status ddblock_lock_set_result(ddblock_lock *lock, ddblock_r
  * the item, or is not a run of a job. */
 DDBLOCK_API ddblock_status ddblock_lock_job(ddblock_lock *lock, ddblock_job *ret_job);
 
-/* Does the same as ddblock_show, and also reads the lock's job, with the same request. If you need
- * ddblock_info.data later, copy its bytes at once, because later calls reuse that buffer.
+/* Does the same as ddblock_show, and also reads the lock's job, with the same request.
  *
  * Returns what ddblock_show does. */
 DDBLOCK_API ddblock_status ddblock_show_job(ddblock_store *store, const ddblock_id *id,

@@ -102,7 +102,6 @@ typedef struct ddblock_metrics {
      * have left them behind, and the acquisitions that are still cleaning up after their hard
      * timeout. Closing the store ends that. The text format omits this value. */
     uint64_t locks_sweeping;
-    uint64_t reserved[19]; /* space for later versions */
 } ddblock_metrics;
 
 /* Copies the metrics of a store. Takes no mutex and allocates nothing.

@@ -20,8 +20,7 @@ typedef struct ddblock_store ddblock_store;
 
 /* AWS credentials that the program provides. */
 typedef struct ddblock_credentials {
-    size_t size;               /* The library sets this. Fields beyond this size do not exist. */
-    const char *access_key_id; /* The id of the access key. It is required. */
+    const char *access_key_id;     /* The id of the access key. It is required. */
     const char *secret_access_key; /* The secret of that key. It is required. */
     const char *session_token;     /* This is NULL if there is none. */
     const char *account_id;        /* This is NULL if it is unknown. */
@@ -57,6 +56,9 @@ typedef struct ddblock_dynamodb_options {
     /* The DynamoDB endpoint URL. By default it comes from AWS_ENDPOINT_URL_DYNAMODB or another
      * source in docs/aws.md, or from the region. */
     const char *endpoint;
+    /* The profile in AWS's shared files. If it is given, credentials in the environment are
+     * ignored. The default is AWS_PROFILE, then "default". */
+    const char *profile;
     /* The access key id, for static credentials. By default, credentials come from the sources in
      * docs/aws.md. */
     const char *access_key_id;
@@ -64,6 +66,11 @@ typedef struct ddblock_dynamodb_options {
     const char *secret_access_key;
     /* The session token that goes with access_key_id. By default there is none. */
     const char *session_token;
+    /* A function that provides credentials. By default there is none. */
+    ddblock_credentials_function credentials;
+    /* The first argument of the credentials function. What it points to is not copied, and must
+     * stay valid until the store is freed; see ddblock_store_close. */
+    void *credentials_user;
     /* A PEM file with the certificates to trust. The default is AWS_CA_BUNDLE, then ca_bundle in
      * the profile, then the system's certificates. */
     const char *ca_file;
@@ -74,14 +81,8 @@ typedef struct ddblock_dynamodb_options {
     /* The first argument of the log function. What it points to is not copied, and must stay valid
      * until the store is freed; see ddblock_store_close. */
     void *log_user;
-    /* The profile in AWS's shared files. If it is given, credentials in the environment are
-     * ignored. The default is AWS_PROFILE, then "default". */
-    const char *profile;
-    /* A function that provides credentials. By default there is none. */
-    ddblock_credentials_function credentials;
-    /* The first argument of the credentials function. What it points to is not copied, and must
-     * stay valid until the store is freed; see ddblock_store_close. */
-    void *credentials_user;
+    /* For bindings: if this is set, it is called instead of `log`. */
+    ddblock_topic_log_function topic_log;
     /* For bindings: certificates of the language's runtime that are trusted in addition to the
      * system's, as up to 4 MiB of PEM text. A named CA file replaces them too. */
     const char *ca_extra;
@@ -90,6 +91,8 @@ typedef struct ddblock_dynamodb_options {
     /* For bindings that reopen a store: "NAME=value" strings, terminated by NULL, from which HOME
      * and the AWS_ variables are read. The default is the environment of the process. */
     const char *const *environment;
+    /* For Python's portable build, which sends the requests itself. Other builds ignore it. */
+    void *courier;
 } ddblock_dynamodb_options;
 
 /* Sets the options of a DynamoDB store to their defaults. */
@@ -132,13 +135,16 @@ typedef struct ddblock_file_options {
     size_t size; /* The size of this struct. Its _init function sets it. */
     /* The path of the file. It is required. A missing file is created with mode 0600. */
     const char *path;
+    /* How a lock becomes free if its holder never releases it. The default is
+     * DDBLOCK_LIFE_PROCESS. */
+    ddblock_life life;
     /* The function that receives log lines. By default nothing is logged. */
     ddblock_log_function log;
     /* The first argument of the log function. What it points to is not copied, and must stay valid
      * until the store is freed; see ddblock_store_close. */
     void *log_user;
-    /* A ddblock_life. The default is DDBLOCK_LIFE_PROCESS. */
-    int64_t life;
+    /* For bindings: if this is set, it is called instead of `log`. */
+    ddblock_topic_log_function topic_log;
 } ddblock_file_options;
 
 /* Sets the options of a lock file to their defaults. */

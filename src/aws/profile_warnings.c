@@ -64,7 +64,7 @@ __attribute__((format(printf, 2, 3))) static void warn(const struct lookup *look
     if (skipped != NULL) {
         (void)text_append(line, sizeof(line), strlen(line), "; %s", skipped);
     }
-    callback_log(options->log, options->log_user, DDBLOCK_LOG_WARNING, LOG_TOPIC_PROFILE, line);
+    callback_log(LOG_OF(options), DDBLOCK_LOG_WARNING, DDBLOCK_TOPIC_PROFILE, line);
 }
 
 /* Returns the first of the keys that the profile has, or NULL. keys ends with NULL. */
@@ -156,7 +156,7 @@ static void tell_skipped(const struct lookup *lookup)
     if (skipped != NULL) {
         (void)snprintf(line, sizeof(line), "%s, so any settings or credentials there are ignored",
                        skipped);
-        callback_log(options->log, options->log_user, DDBLOCK_LOG_DEBUG, LOG_TOPIC_PROFILE, line);
+        callback_log(LOG_OF(options), DDBLOCK_LOG_DEBUG, DDBLOCK_TOPIC_PROFILE, line);
     }
 }
 
@@ -164,7 +164,8 @@ void profile_warnings_log(const struct lookup *lookup)
 {
     const ddblock_dynamodb_options *options = &lookup->settings->options;
 
-    if (options->log == NULL || options->access_key_id != NULL || options->credentials != NULL) {
+    if (!log_is_on(LOG_OF(options)) || options->access_key_id != NULL ||
+        options->credentials != NULL) {
         return;
     }
     tell_skipped(lookup);

@@ -8,9 +8,9 @@
 #include "aws/lookup.h"
 
 /* Logs a warning for each kind of mistake, unless the program supplies its own credentials. Each
- * warning has LOG_TOPIC_PROFILE, and begins with the words `the profile "`, by which the Node.js
- * and Python packages recognise it. Files that were skipped as unreadable get a debug message with
- * the same topic. */
+ * warning has DDBLOCK_TOPIC_PROFILE, and begins with the words `the profile "`, by which the
+ * Node.js and Python packages recognise it. Files that were skipped as unreadable get a debug
+ * message with the same topic. */
 void profile_warnings_log(const struct lookup *lookup);
 
 #endif

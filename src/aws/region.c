@@ -54,7 +54,7 @@ static ddblock_status no_region(const struct lookup *lookup, ddblock_error *erro
     if (skipped != NULL) {
         status_append(error, skipped);
     }
-    return option_blame(error, OPTION_NO_REGION);
+    return option_blame(error, OPTION_REGION);
 }
 
 ddblock_status region_find(const struct lookup *lookup, bool has_endpoint,

@@ -219,11 +219,11 @@ void aws_settings_log(const struct aws_settings *settings, ddblock_log_level lev
     char line[LOG_LINE_SIZE_MAX];
     va_list arguments;
 
-    if (settings->options.log == NULL) {
+    if (!log_is_on(LOG_OF(&settings->options))) {
         return;
     }
     va_start(arguments, format);
     (void)vsnprintf(line, sizeof(line), format, arguments);
     va_end(arguments);
-    callback_log(settings->options.log, settings->options.log_user, level, LOG_TOPIC_GENERAL, line);
+    callback_log(LOG_OF(&settings->options), level, DDBLOCK_TOPIC_GENERAL, line);
 }

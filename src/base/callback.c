@@ -6,18 +6,13 @@
  * https://itanium-cxx-abi.github.io/cxx-abi/abi-eh.html). */
 #include "base/callback.h"
 
-void topic_log_write(void *user, ddblock_log_level level, const char *message)
+void callback_log(struct log_target log, ddblock_log_level level, ddblock_log_topic topic,
+                  const char *message)
 {
-    callback_log(topic_log_write, user, level, LOG_TOPIC_GENERAL, message);
-}
-
-void callback_log(ddblock_log_function log, void *user, ddblock_log_level level,
-                  enum log_topic topic, const char *message)
-{
-    if (log == topic_log_write) {
-        ((const struct topic_log *)user)->write(level, topic, message);
-    } else {
-        log(user, level, message);
+    if (log.with_topic != NULL) {
+        log.with_topic(log.user, level, topic, message);
+    } else if (log.plain != NULL) {
+        log.plain(log.user, level, message);
     }
 }
 

@@ -7,29 +7,29 @@
 #ifndef BASE_CALLBACK_H
 #define BASE_CALLBACK_H
 
+#include <stdbool.h>
+
 #include "ddblock/ddblock.h"
 
-/* What a log line is about. The tool needs this to decide whether to show the line. */
-enum log_topic {
-    LOG_TOPIC_GENERAL,
-    LOG_TOPIC_HAZARD, /* warns of two holders, repeated tokens or an unnoticed failure */
-    /* Reports a failure, a risk to a lock, or the end of that risk. The program also learns of
-     * these from a result or an event. */
-    LOG_TOPIC_TROUBLE,
-    LOG_TOPIC_SUCCESS, /* a lock was acquired or released */
-    LOG_TOPIC_PROFILE, /* warns of a mistake in the AWS profile */
+/* Where a store's log lines go. */
+struct log_target {
+    ddblock_log_function plain;
+    ddblock_topic_log_function with_topic;
+    void *user;
 };
 
-/* A log that also receives topics. It is not public: the tool opens a store with topic_log_write as
- * the log function, and a struct topic_log as its user pointer. */
-struct topic_log {
-    void (*write)(ddblock_log_level level, enum log_topic topic, const char *message);
-};
+/* Takes a pointer to the options of a table or of a lock file. */
+#define LOG_OF(options)                                                                            \
+    ((struct log_target){(options)->log, (options)->topic_log, (options)->log_user})
 
-void topic_log_write(void *user, ddblock_log_level level, const char *message);
+static inline bool log_is_on(struct log_target log)
+{
+    return log.plain != NULL || log.with_topic != NULL;
+}
 
-void callback_log(ddblock_log_function log, void *user, ddblock_log_level level,
-                  enum log_topic topic, const char *message);
+/* Does nothing if the log is off. */
+void callback_log(struct log_target log, ddblock_log_level level, ddblock_log_topic topic,
+                  const char *message);
 
 ddblock_status callback_credentials(ddblock_credentials_function credentials, void *user,
                                     ddblock_credentials *ret_credentials, ddblock_error *error);

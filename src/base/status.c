@@ -46,7 +46,6 @@ ddblock_class ddblock_status_class(ddblock_status status)
 ddblock_status status_set(ddblock_error *error, ddblock_status status, const char *format, ...)
 {
     va_list arguments;
-    size_t size;
 
     assert(status != DDBLOCK_OK);
     if (error == NULL) {
@@ -57,10 +56,7 @@ ddblock_status status_set(ddblock_error *error, ddblock_status status, const cha
     (void)vsnprintf(error->message, sizeof(error->message), format, arguments);
     va_end(arguments);
     text_trim_utf8(error->message);
-    /* Clear the rest of the array, where option_blame may have stored the name of an option for an
-     * earlier error. */
-    size = strlen(error->message);
-    memset(error->message + size, 0, sizeof(error->message) - size);
+    error->option[0] = '\0';
     return status;
 }
 

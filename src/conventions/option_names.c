@@ -91,28 +91,12 @@ ddblock_status option_refuse(ddblock_error *error, const char *name, const char 
     return option_blame(error, name);
 }
 
-/* The layout of ddblock_error is fixed, so the option's name is stored in the message array, after
- * the message's NUL. status_set leaves an empty name there. */
 ddblock_status option_blame(ddblock_error *error, const char *name)
 {
-    const char *field = without_phrase(name);
-    size_t size = strlen(field) + 1;
-
-    if (error != NULL && size <= WORD_SIZE) {
-        error->message[sizeof(error->message) - size - 1] = '\0'; /* this may cut the message */
-        text_trim_utf8(error->message);
-        memcpy(error->message + strlen(error->message) + 1, field, size);
+    if (error != NULL) {
+        text_copy(error->option, sizeof(error->option), bytes_from_string(without_phrase(name)));
     }
     return DDBLOCK_INVALID;
-}
-
-bool option_is_blamed(const ddblock_error *error, const char *name)
-{
-    size_t start = strlen(error->message) + 1;
-    size_t size = strlen(name) + 1;
-
-    return error->status == DDBLOCK_INVALID && start + size <= sizeof(error->message) &&
-           memcmp(error->message + start, name, size) == 0;
 }
 
 ddblock_status option_names_translate(ddblock_status status, ddblock_error *error)

@@ -5,8 +5,6 @@
 #ifndef CONVENTIONS_OPTION_NAMES_H
 #define CONVENTIONS_OPTION_NAMES_H
 
-#include <stdbool.h>
-
 #include "ddblock/ddblock.h"
 
 /* Some values, such as the region, come from an option or from AWS's settings. Messages use these
@@ -15,9 +13,6 @@
 #define OPTION_PHRASE   "the option "
 #define OPTION_REGION   OPTION_PHRASE "region"
 #define OPTION_ENDPOINT OPTION_PHRASE "endpoint"
-
-/* What option_blame records if no region is set anywhere. The option itself is not at fault. */
-#define OPTION_NO_REGION "no region"
 
 /* Returns the name that ddblock_set_wording has installed for a field, a function or a phrase such
  * as OPTION_REGION. If none is installed, returns name unchanged. */
@@ -32,16 +27,12 @@ ddblock_status option_refuse(ddblock_error *error, const char *name, const char 
  * the error is set again. error may be NULL. Returns DDBLOCK_INVALID. */
 ddblock_status option_blame(ddblock_error *error, const char *name);
 
-/* True if the error blames the option whose field has this name. */
-bool option_is_blamed(const ddblock_error *error, const char *name);
-
 /* Replaces each word of the error's message that contains an underscore, such as lease_duration_ms,
  * with the name that ddblock_set_wording has installed for it. The message must not contain a
  * user's text. error may be NULL. Returns status. */
 ddblock_status option_names_translate(ddblock_status status, ddblock_error *error);
 
-/* Entries in the table of ddblock_set_wording that are not names of options. Only "durations" is
- * public (ddblock/status.h). */
+/* Entries in the table of ddblock_set_wording that are not names of options. */
 #define WORDING_DURATIONS "durations"
 /* What an error message appends to the names of the options partition_key and sort_key when it
  * suggests using them. The tool sets it to " NAME:TYPE". */

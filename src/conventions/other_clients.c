@@ -65,13 +65,3 @@ const struct other_client *other_client_with_keys(const char *partition_key, con
     }
     return NULL;
 }
-
-bool names_other_client(const char *defect)
-{
-    for (const struct other_client *row = OTHER_CLIENTS; row->item_defect != NULL; row++) {
-        if (defect != NULL && (defect == row->item_defect || defect == row->keys_defect)) {
-            return true;
-        }
-    }
-    return false;
-}

@@ -30,8 +30,4 @@ extern const struct other_client OTHER_CLIENTS[];
 /* Returns the client whose tables have these keys, or NULL. sort_key is "" if there is none. */
 const struct other_client *other_client_with_keys(const char *partition_key, const char *sort_key);
 
-/* True if an item's defect, which may be NULL, comes from this table. Such a defect is a whole
- * message with a remedy. Only the addresses are compared. */
-bool names_other_client(const char *defect);
-
 #endif

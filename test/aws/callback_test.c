@@ -7,7 +7,6 @@ static ddblock_status give(void *user, ddblock_credentials *ret_credentials, ddb
 {
     const ddblock_credentials *given = user;
 
-    assert_int_equal(ret_credentials->size, sizeof(*given));
     assert_int_equal(ret_credentials->expires_unix_ms, -1);
     if (given == NULL) {
         strcpy(error->message, "the vault is sealed\n");

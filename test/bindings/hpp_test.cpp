@@ -139,7 +139,7 @@ void structs_of_c_outlive_the_values()
     changed.data = "two";
     auto second = client.acquire("b", changed);
     ddblock_info info = store.show("a");
-    for (int i = 0; i < 7; i++) {
+    for (int i = 0; i < 20; i++) {
         EXPECT(ddblock::data_of(store.show("b")) == "two");
     }
     EXPECT(ddblock::data_of(info) == text);
@@ -419,7 +419,7 @@ void several_locks_or_none()
 
 template <typename Value> void move_away(Value &value)
 {
-    Value other = std::move(value);
+    [[maybe_unused]] Value other = std::move(value);
 }
 
 /* AddressSanitizer sees a dangling pointer at once; without it, free() overwrites the first bytes.

@@ -131,9 +131,9 @@ write_slow() {
 }
 
 @test "go-and-java.md has the layout of an error for other languages" {
-    grep -Pzq 'pass NULL, or 512 bytes in which the\smessage begins at offset 4' "$ROOT/docs/go-and-java.md"
+    grep -Pzq 'pass NULL, or 560 bytes in which the\smessage begins at offset 4' "$ROOT/docs/go-and-java.md"
     printf '%s\n' '#include <ddblock/ddblock.h>' \
-        'int main(void) { return sizeof(ddblock_error) != 512 || offsetof(ddblock_error, message) != 4; }' >layout.c
+        'int main(void) { return sizeof(ddblock_error) != 560 || offsetof(ddblock_error, message) != 4; }' >layout.c
     compile layout
     ./layout
 }

@@ -27,11 +27,10 @@ static void expect_shown(struct fixture *f, const char *text)
 
     expect_status(ddblock_show(f->store, &f->id, &info, &error), DDBLOCK_OK, &error);
     if (text == NULL) {
-        assert_null(info.data);
+        assert_string_equal(info.data, "");
         assert_int_equal(info.data_size, 0);
         return;
     }
-    assert_non_null(info.data);
     assert_int_equal(info.data_size, strlen(text));
     assert_memory_equal(info.data, text, info.data_size);
 }
@@ -82,27 +81,28 @@ TEST_WITH(in_a_file_others_see_the_data, in_a_file, tear_down)
     others_see_the_data_while_the_lock_is_held(state);
 }
 
-/* As a program does that wants to know when they change. */
-TEST_WITH(an_info_can_be_compared_with_those_before, in_memory, tear_down)
+TEST_WITH(every_info_keeps_its_own_data, in_memory, tear_down)
 {
     struct fixture *f = *state;
-    ddblock_info infos[8] = {0};
-    char text[2] = "0";
+    ddblock_info infos[26];
+    char full[DDBLOCK_DATA_SIZE + 1] = "";
 
+    memset(infos, 0xA5, sizeof(infos));
     f->client = open_client(f->store, DDBLOCK_FAIL_OPEN, LEASE_MS, LEASE_MS / 3);
-    for (int i = 0; i < 8; i++, text[0]++) {
-        f->lock = acquire_with(f, f->client, text, 1);
+    for (int i = 0; i < 26; i++) {
+        memset(full, 'a' + i, DDBLOCK_DATA_SIZE);
+        f->lock = acquire_with(f, f->client, full, DDBLOCK_DATA_SIZE);
         assert_int_equal(ddblock_show(f->store, &f->id, &infos[i], NULL), DDBLOCK_OK);
         assert_int_equal(ddblock_release(f->lock, NULL), DDBLOCK_OK);
         f->lock = NULL;
     }
-    for (int i = 0; i < 8; i++) {
-        assert_int_equal(infos[i].data_size, 1);
-        assert_int_equal(*(const char *)infos[i].data, '0' + i);
+    for (int i = 0; i < 26; i++) {
+        memset(full, 'a' + i, DDBLOCK_DATA_SIZE);
+        assert_int_equal(infos[i].data_size, DDBLOCK_DATA_SIZE);
+        assert_string_equal(infos[i].data, full);
     }
 }
 
-/* A waiter reads them when it polls the lock. */
 TEST_WITH(a_waiter_sees_the_data_of_the_holder, in_memory, tear_down)
 {
     struct fixture *f = *state;
@@ -127,15 +127,17 @@ TEST_WITH(a_list_has_the_data, in_memory, tear_down)
     struct fixture *f = *state;
     const ddblock_list_entry *entry = NULL;
     ddblock_list *list = NULL;
+    ddblock_info kept;
 
     f->client = open_client(f->store, DDBLOCK_FAIL_OPEN, LEASE_MS, LEASE_MS / 3);
     f->lock = acquire_with(f, f->client, "a\0b", 3);
     assert_int_equal(ddblock_list_open(f->store, NULL, &list, NULL), DDBLOCK_OK);
     assert_int_equal(ddblock_list_next(list, &entry, NULL), DDBLOCK_OK);
     assert_non_null(entry);
-    assert_int_equal(entry->info.data_size, 3);
-    assert_memory_equal(entry->info.data, "a\0b", 3);
+    kept = entry->info;
     ddblock_list_close(list);
+    assert_int_equal(kept.data_size, 3);
+    assert_memory_equal(kept.data, "a\0b", 4); /* with the NUL that follows */
 }
 
 static void expect_refused(struct fixture *f, const void *data, size_t size, const char *words)

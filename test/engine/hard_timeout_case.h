@@ -34,7 +34,7 @@ static int set_up(void **state)
 {
     (void)still_set_up(state);
     f = *state;
-    f->engine.log = keep_warning;
+    f->engine.log.plain = keep_warning;
     warnings[0] = '\0';
     reply_at = INSTANT_NEVER;
     return 0;

@@ -61,12 +61,8 @@ CASE(at_most_once_is_refused_even_after_the_hard_timeout)
     }
 }
 
-CASE(the_options_of_an_older_program_have_no_hard_timeout)
+CASE(the_longest_hard_timeout_does_not_overflow)
 {
-    ddblock_acquire_options options = within(0, 0);
-
-    options.size = offsetof(ddblock_acquire_options, hard_timeout_ms);
-    assert_int_equal(expect_result(call_with(options), answers, DDBLOCK_OK, NULL), 0);
     assert_int_equal(expect_result(call_with(within(DDBLOCK_FOREVER - 1, DDBLOCK_AUTO)), answers,
                                    DDBLOCK_OK, NULL),
                      0);

@@ -133,8 +133,8 @@ TEST_WITH(posts_that_keep_coming_do_not_starve_the_heartbeats, still_set_up, sti
     struct ddblock_lock *lock = acquire(f);
 
     flood.still = f;
-    f->engine.log = log_slowly;
-    f->engine.log_user = &flood;
+    f->engine.log.plain = log_slowly;
+    f->engine.log.user = &flood;
     post_and_cancel(&flood);
     while (f->engine.posted_first != NULL) {
         /* The engine must not sleep while posts are left. */

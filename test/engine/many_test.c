@@ -181,7 +181,9 @@ static int set_up(void **state)
     f->store->store.operations = &willing_operations;
     f->store->store.capacity = REPLY_QUEUE_CAPACITY;
     assert_true(waker_open(&f->store->waker));
-    assert_int_equal(engine_open(&f->store->store, on_log, NULL, &f->engine, NULL), DDBLOCK_OK);
+    assert_int_equal(
+        engine_open(&f->store->store, (struct log_target){on_log, NULL, NULL}, &f->engine, NULL),
+        DDBLOCK_OK);
     *state = f;
     return 0;
 }

@@ -114,12 +114,15 @@ static void expect_failure(struct mute_store *mute, ddblock_status expected, con
     ddblock_error error = {0};
 
     mute->destroyed = 0;
-    assert_int_equal(engine_open(&mute->store, NULL, NULL, &engine, &error), expected);
+    assert_int_equal(
+        engine_open(&mute->store, (struct log_target){NULL, NULL, NULL}, &engine, &error),
+        expected);
     assert_null(engine);
     assert_int_equal(mute->destroyed, 1);
     assert_int_equal(error.status, expected);
     assert_string_equal(error.message, sentence);
-    assert_int_equal(engine_open(&mute->store, NULL, NULL, &engine, NULL), expected);
+    assert_int_equal(
+        engine_open(&mute->store, (struct log_target){NULL, NULL, NULL}, &engine, NULL), expected);
 }
 
 TEST_WITH(without_memory_no_engine, set_up, tear_down)
@@ -142,7 +145,9 @@ TEST_WITH(without_random_bytes_no_engine, set_up, tear_down)
 
     for (int call = 1; call <= 2; call++) {
         faults.random_calls = call;
-        assert_int_equal(engine_open(&mute->store, NULL, NULL, &engine, NULL), DDBLOCK_UNAVAILABLE);
+        assert_int_equal(
+            engine_open(&mute->store, (struct log_target){NULL, NULL, NULL}, &engine, NULL),
+            DDBLOCK_UNAVAILABLE);
         assert_null(engine);
     }
     assert_int_equal(mute->destroyed, 2);
@@ -155,7 +160,9 @@ TEST_WITH(an_idle_engine_ends_at_once, set_up, tear_down)
     for (unsigned i = 1; i <= 50; i++) {
         struct engine *engine = NULL;
 
-        assert_int_equal(engine_open(&mute->store, NULL, NULL, &engine, NULL), DDBLOCK_OK);
+        assert_int_equal(
+            engine_open(&mute->store, (struct log_target){NULL, NULL, NULL}, &engine, NULL),
+            DDBLOCK_OK);
         engine_reference(engine);
         engine_unreference(engine);
         assert_int_equal(mute->destroyed, i - 1);
@@ -208,7 +215,9 @@ TEST_WITH(an_engine_whose_store_is_silent_ends_in_time, set_up, tear_down)
     struct engine *engine = NULL;
     struct instant began;
 
-    assert_int_equal(engine_open(&mute->store, NULL, NULL, &engine, NULL), DDBLOCK_OK);
+    assert_int_equal(
+        engine_open(&mute->store, (struct log_target){NULL, NULL, NULL}, &engine, NULL),
+        DDBLOCK_OK);
     (void)pthread_mutex_lock(&engine->mutex);
     engine_post(engine, &asker.task, POST_START);
     engine_wake(engine);
@@ -265,7 +274,9 @@ TEST_WITH(a_timeout_for_releases_holds_until_the_store_is_closed, set_up, tear_d
     struct engine *engine = NULL;
     ddblock_client *client = NULL;
 
-    assert_int_equal(engine_open(&mute->store, NULL, NULL, &engine, NULL), DDBLOCK_OK);
+    assert_int_equal(
+        engine_open(&mute->store, (struct log_target){NULL, NULL, NULL}, &engine, NULL),
+        DDBLOCK_OK);
     assert_int_equal(ddblock_client_open((ddblock_store *)engine, NULL, &client, NULL), DDBLOCK_OK);
     for (int i = 0; i < LOCKS; i++) {
         assert_int_equal(ddblock_acquire_start(client, &id, NULL, &locks[i], NULL), DDBLOCK_OK);
@@ -290,7 +301,9 @@ TEST_WITH(a_release_need_not_be_waited_for, set_up, tear_down)
     ddblock_client *client = NULL;
     ddblock_lock *lock = NULL;
 
-    assert_int_equal(engine_open(&mute->store, NULL, NULL, &engine, NULL), DDBLOCK_OK);
+    assert_int_equal(
+        engine_open(&mute->store, (struct log_target){NULL, NULL, NULL}, &engine, NULL),
+        DDBLOCK_OK);
     assert_int_equal(ddblock_client_open((ddblock_store *)engine, NULL, &client, NULL), DDBLOCK_OK);
     assert_int_equal(ddblock_acquire_start(client, &id, NULL, &lock, NULL), DDBLOCK_OK);
     while (atomic_load(&mute->submitted) == 0) {

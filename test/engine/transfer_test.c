@@ -231,7 +231,7 @@ static unsigned end_with_unwritten_data(struct still *f, struct ddblock_lock *lo
     pthread_t thread;
 
     warning[0] = '\0';
-    f->engine.log = keep_warning;
+    f->engine.log.plain = keep_warning;
     assert_int_equal(ddblock_lock_set_data(lock, "new", 3, NULL), DDBLOCK_OK);
     assert_int_equal(pthread_create(&thread, NULL, function, &call), 0);
     while (!atomic_load(&call.over)) {

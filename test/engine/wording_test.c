@@ -76,20 +76,20 @@ TEST_WITH(each_error_carries_its_own_option, in_memory, tear_down)
     assert_int_equal(ddblock_client_open(f->store, &heartbeat, &f->client, &first),
                      DDBLOCK_INVALID);
     assert_int_equal(ddblock_client_open(f->store, &lease, &f->client, &second), DDBLOCK_INVALID);
-    assert_true(option_is_blamed(&first, "heartbeat_period_ms"));
-    assert_false(option_is_blamed(&first, "lease_duration_ms"));
-    assert_true(option_is_blamed(&second, "lease_duration_ms"));
+    assert_string_equal(first.option, "heartbeat_period_ms");
+    assert_string_not_equal(first.option, "lease_duration_ms");
+    assert_string_equal(second.option, "lease_duration_ms");
 
     second = first;
     (void)status_set(&second, DDBLOCK_INVALID, "%s", first.message);
-    assert_false(option_is_blamed(&second, "heartbeat_period_ms"));
+    assert_string_not_equal(second.option, "heartbeat_period_ms");
 }
 
-TEST(a_full_message_makes_room_for_the_option)
+TEST(a_full_message_leaves_the_option_whole)
 {
     ddblock_error error;
 
     (void)option_refuse(&error, OPTION_ENDPOINT, "%600s", "is long");
-    assert_true(option_is_blamed(&error, "endpoint"));
-    assert_int_equal(strlen(error.message), sizeof(error.message) - sizeof("endpoint") - 1);
+    assert_string_equal(error.option, "endpoint");
+    assert_int_equal(strlen(error.message), sizeof(error.message) - 1);
 }

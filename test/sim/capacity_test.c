@@ -108,7 +108,8 @@ static ddblock_store *open_store(int64_t round_trip_ms)
     connection->backend.operations = &operations;
     connection->backend.capacity = REPLY_QUEUE_CAPACITY;
     connection->round_trip = duration_from_ms(round_trip_ms);
-    expect(DDBLOCK_OK, engine_open(&connection->backend, NULL, NULL, &engine, NULL));
+    expect(DDBLOCK_OK,
+           engine_open(&connection->backend, (struct log_target){NULL, NULL, NULL}, &engine, NULL));
     return (ddblock_store *)engine;
 }
 

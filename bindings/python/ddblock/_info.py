@@ -126,8 +126,7 @@ class LockInfo:
         # break_lock() passes this copy to ddblock_break. The version in it is a secret that allows
         # anyone to release the lock, so repr() leaves it out.
         shown = native.Info.from_buffer_copy(info)
-        shown.data = shown.defect = None
-        shown.data_size = shown.reason_size = 0
+        shown.defect = None
         self._shown = bytes(shown)
 
     def __repr__(self) -> str:

@@ -54,10 +54,8 @@ class Transport(SessionCredentials):
         self._senders = Senders()
         self._senders.start()
         fields = {**fields, **self.start()}
-        # The options have only the addresses of these two.
-        self._hooks = _courier.CourierHooks(self._senders.courier, fields.get("credentials_user"))
-        self._variables = _environment()
-        fields["credentials_user"] = ctypes.addressof(self._hooks)
+        self._variables = _environment()  # The options have only its address.
+        fields["courier"] = self._senders.courier
         fields["environment"] = ctypes.addressof(self._variables)
         fields["max_connections"] = fields.get("max_connections") or _CONNECTIONS
         return native.DynamodbOptions(**fields)

@@ -29,7 +29,7 @@ enum credentials_answer credentials_from_callback(const struct aws_settings *set
                                                   ddblock_error *error)
 {
     const ddblock_dynamodb_options *options = &settings->options;
-    ddblock_credentials given = {.size = sizeof(given), .expires_unix_ms = -1};
+    ddblock_credentials given = {.expires_unix_ms = -1};
     ddblock_error reason = {0};
     struct credentials *credentials = NULL;
     ddblock_status status;

@@ -1,8 +1,6 @@
 /* info.c - converts a lock's item to the public ddblock_info. */
 #include "engine/inspect/info.h"
 
-#include <stdatomic.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/text.h"
@@ -11,54 +9,18 @@
 /* ddblock_info.version holds the byte VERSION_FORM, then the type, size and bytes of the guid. */
 enum { VERSION_FORM = 1, VERSION_HEAD = 3 };
 
-/* A ring is a set of buffers for the data that a ddblock_info points to (info.h). This chain has
- * every ring that was allocated for a ddblock_list, whether or not that list is still open. Rings
- * are never removed, so threads can walk the chain without a mutex. */
-static _Atomic(struct data_ring *) list_rings;
-
-/* The buffers for the data of every ddblock_info that does not come from a ddblock_list. The
- * address of this variable also identifies the thread. */
-static _Thread_local struct data_ring thread_ring;
-
-struct data_ring *data_ring_take(void)
+/* A pause stores its reason as the lock's data. It gets a size of its own, so that a program that
+ * reads the holder's data, such as a leader's address, does not get the reason instead. */
+static void set_data(ddblock_info *info, const struct item_data *data)
 {
-    struct data_ring *ring;
-
-    for (ring = list_rings; ring != NULL; ring = ring->next) {
-        const void *thread = &thread_ring;
-
-        if (atomic_compare_exchange_strong(&ring->returned_by, &thread, NULL)) {
-            return ring;
-        }
+    if (data == NULL) {
+        return;
     }
-    ring = calloc(1, sizeof(*ring));
-    while (ring != NULL && !atomic_compare_exchange_weak(&list_rings, &ring->next, ring)) {
-    }
-    return ring;
-}
-
-void data_ring_return(struct data_ring *ring)
-{
-    if (ring != NULL) {
-        ring->returned_by = &thread_ring;
-    }
-}
-
-void info_set_data(ddblock_info *info, const struct item_data *data, struct data_ring *ring)
-{
-    if (data != NULL) {
-        struct item_data *copy = &ring->copies[ring->used++ % DATA_RING_SIZE];
-
-        *copy = *data;
-        info->data = copy->bytes;
-        if (owner_is_pause(info->owner)) {
-            /* A pause stores its reason as the lock's data. Report it separately, so that a program
-             * that reads the holder's data, such as a leader's address, does not get the reason
-             * instead. */
-            info->reason_size = (uint16_t)copy->size;
-        } else {
-            info->data_size = copy->size;
-        }
+    memcpy(info->data, data->bytes, data->size);
+    if (owner_is_pause(info->owner)) {
+        info->reason_size = data->size;
+    } else {
+        info->data_size = data->size;
     }
 }
 
@@ -83,6 +45,7 @@ void info_from_record(ddblock_info *info, const struct record *record, const str
     info->acquired_time_unix_ms = open ? record->acquired_time_unix_ms : -1;
     text_copy(info->owner, sizeof(info->owner), bytes_from_string(record->owner));
     info->defect = record->defect;
+    info->by_other_client = record->by_other_client;
     info->waiters = open ? record->waiters.count : 0;
     info->guarded = record->guarded;
     info->stopped_pid = record->stopped_pid;
@@ -93,7 +56,7 @@ void info_from_record(ddblock_info *info, const struct record *record, const str
     info->version[1] = (unsigned char)record->guid.type;
     info->version[2] = record->guid.size;
     memcpy(info->version + VERSION_HEAD, record->guid.bytes, record->guid.size);
-    info_set_data(info, item_data_of_holder(data, record), &thread_ring);
+    set_data(info, item_data_of_holder(data, record));
 }
 
 static bool guid_is_sound(const struct foreign_guid *guid)

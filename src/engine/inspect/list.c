@@ -85,7 +85,6 @@ ddblock_status list_next(struct ddblock_list *list, const ddblock_list_entry **r
                          ddblock_error *error)
 {
     const struct page_entry *found;
-    const struct item_data *data;
 
     while (list->next == list->page.count) {
         ddblock_status status = DDBLOCK_OK;
@@ -102,17 +101,9 @@ ddblock_status list_next(struct ddblock_list *list, const ddblock_list_entry **r
         }
     }
     found = &list->page.entries[list->next];
-    data = item_data_of_holder(found->data, &found->record);
-    if (data != NULL && list->ring == NULL) {
-        list->ring = data_ring_take();
-        if (list->ring == NULL) {
-            return status_set(error, DDBLOCK_NO_MEMORY, "no memory for the data of a lock");
-        }
-    }
     list->next++;
     list->entry.id = lock_id_public(found->id);
-    info_from_record(&list->entry.info, &found->record, NULL);
-    info_set_data(&list->entry.info, data, list->ring);
+    info_from_record(&list->entry.info, &found->record, found->data);
     job_info_fill(&list->job, &found->record, found->job, clock_wall_ms());
     list->schedule = found->job != NULL ? found->job->schedule : (struct job_schedule){0};
     list->entry.defect = found->record.defect;
@@ -125,7 +116,6 @@ void list_close(struct ddblock_list *list)
     if (list == NULL) {
         return;
     }
-    data_ring_return(list->ring);
     page_finish(&list->page);
     lock_id_destroy(list->choice);
     if (list->engine != NULL) {

@@ -13,7 +13,6 @@ struct ddblock_list {
     ddblock_list_entry entry;
     ddblock_job job;              /* the job of the current entry */
     struct job_schedule schedule; /* the schedule of that job */
-    struct data_ring *ring;       /* buffers for entries' data; NULL until needed */
 };
 
 /* These implement ddblock_list_open, ddblock_list_next and ddblock_list_close. */

@@ -167,6 +167,7 @@ static void name_other_client(const struct dynamodb_table *table, struct bytes i
     for (client = OTHER_CLIENTS; client->item_defect != NULL; client++) {
         if ((record->defect != NULL || client->joins_our_items) && has_format_of(item, client)) {
             record->defect = client->item_defect;
+            record->by_other_client = true;
             if (client->owner != NULL) {
                 read_owner(item, client->owner, record);
             }
@@ -177,6 +178,7 @@ static void name_other_client(const struct dynamodb_table *table, struct bytes i
         client = other_client_with_keys(table->partition_key, table->sort_key);
         if (client != NULL && client->keys_defect != NULL) {
             record->defect = client->keys_defect;
+            record->by_other_client = true;
         }
     }
 }

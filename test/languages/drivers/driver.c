@@ -58,9 +58,9 @@ static ddblock_status acquire(ddblock_client *client, const ddblock_id *ids, siz
     options.hard_timeout_ms = number("hard_timeout", options.hard_timeout_ms);
     options.once_per_ms = number("once_per", 0);
     options.limit = number("limit", 1);
-    options.exclusive = number("exclusive", 0);
-    options.keep_trying = number("keep_trying", 0);
-    options.fair = number("fair", 0);
+    options.exclusive = number("exclusive", 0) != 0;
+    options.keep_trying = number("keep_trying", 0) != 0;
+    options.fair = number("fair", 0) != 0;
     return count == 1 ? ddblock_acquire(client, ids, &options, ret_locks, error)
                       : ddblock_acquire_all(client, ids, count, &options, ret_locks, error);
 }

@@ -190,7 +190,7 @@ ddblock_store *host_open_store(struct host *host)
     struct engine *engine = NULL;
 
     host->store.store = (struct backend){.operations = &operations, .capacity = HOST_CALLS_MAX};
-    (void)engine_open(&host->store.store, read_log, host, &engine, NULL);
+    (void)engine_open(&host->store.store, (struct log_target){read_log, NULL, host}, &engine, NULL);
     return memory_got(engine);
 }
 

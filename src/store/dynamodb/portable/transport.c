@@ -28,14 +28,9 @@ static ddblock_status check_ca_file(const char *path, ddblock_error *error)
 ddblock_status transport_open(const ddblock_dynamodb_options *options, struct dynamodb_link *link,
                               ddblock_error *error)
 {
-    const ddblock_courier_hooks *hooks = options->credentials_user;
-    ddblock_dynamodb_options own = *options;
     const char *ca_file;
-    ddblock_status status;
+    ddblock_status status = aws_session_open(options, &link->session, error);
 
-    /* Without a function for credentials, aws/credentials/portable/botocore.c uses this option. */
-    own.credentials_user = own.credentials != NULL ? hooks->credentials_user : hooks->courier;
-    status = aws_session_open(&own, &link->session, error);
     if (status != DDBLOCK_OK) {
         return status;
     }
@@ -44,10 +39,10 @@ ddblock_status transport_open(const ddblock_dynamodb_options *options, struct dy
     if (status != DDBLOCK_OK) {
         return status;
     }
-    if (!courier_configure(hooks->courier, aws_session_url(link->session), ca_file)) {
+    if (!courier_configure(options->courier, aws_session_url(link->session), ca_file)) {
         return status_set(error, DDBLOCK_NO_MEMORY, "out of memory");
     }
-    return courier_client_open(hooks->courier, options->max_connections, &link->client, error);
+    return courier_client_open(options->courier, options->max_connections, &link->client, error);
 }
 
 ddblock_status transport_borrow(const struct dynamodb_link *lender, struct dynamodb_link *link,

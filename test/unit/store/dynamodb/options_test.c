@@ -53,21 +53,14 @@ TEST(defaults_are_filled_in)
     assert_int_equal(checked.size, sizeof(checked));
 }
 
-TEST(options_of_another_version_are_read)
+TEST(options_of_any_other_size_are_refused)
 {
-    struct {
-        ddblock_dynamodb_options known;
-        char later[64];
-    } longer;
     ddblock_dynamodb_options options = options_for("locks");
-    ddblock_dynamodb_options checked = {0};
-    struct dynamodb_table table = {0};
 
-    memset(&longer, 0xA5, sizeof(longer));
-    longer.known = options;
-    longer.known.size = sizeof(longer);
-    assert_int_equal(dynamodb_options_read(&longer.known, &checked, &table, NULL), DDBLOCK_OK);
-
+    options.size = sizeof(options) + sizeof(void *);
+    assert_refused(&options, "ddblock_dynamodb_options_init");
+    options.size = sizeof(options) - sizeof(void *);
+    assert_refused(&options, "ddblock_dynamodb_options_init");
     options.size = 0;
     assert_refused(&options, "ddblock_dynamodb_options_init");
     assert_refused(NULL, "ddblock_dynamodb_options_init");
