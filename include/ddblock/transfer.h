@@ -42,8 +42,8 @@ DDBLOCK_API ddblock_status ddblock_lock_export(ddblock_lock *lock, char *ret_tex
                                                ddblock_error *error);
 
 /* Stops the heartbeats without a release, and frees the handle. A fail-open lock stays busy until
- * its lease ends, and a fail-closed one until it is broken. Use it to keep a fail-closed lock after
- * its work has failed, or if the program exits while the guarded work may still be running.
+ * its lease ends, and a fail-closed one until it is broken. Use it if the program exits while the
+ * guarded work may still be running.
  *
  * Returns DDBLOCK_OK; DDBLOCK_LOST if the lock was lost or never acquired; DDBLOCK_INVALID,
  * DDBLOCK_FORKED. After an error the handle is not freed. */

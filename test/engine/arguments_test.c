@@ -68,6 +68,7 @@ TEST_WITH(what_is_asked_of_a_lock_must_be_told, set_up, tear_down)
     EXPECT_MISSING(ddblock_lock_export(NULL, text, sizeof(text), &error), "lock");
     EXPECT_MISSING(ddblock_lock_export(f->lock, NULL, 0, &error), "ret_text");
     EXPECT_MISSING(ddblock_lock_let_expire(NULL, &error), "lock");
+    EXPECT_MISSING(ddblock_lock_keep(NULL, &error), "lock");
     EXPECT_MISSING(ddblock_lock_adopt(NULL, &f->id, "", &lock, &error), "client");
     EXPECT_MISSING(ddblock_lock_adopt(f->client, NULL, "", &lock, &error), "id");
     EXPECT_MISSING(ddblock_lock_adopt(f->client, &f->id, NULL, &lock, &error), "text");

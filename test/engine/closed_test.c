@@ -247,6 +247,41 @@ TEST_WITH_EACH(a_lock_that_is_left_to_expire_stays_until_it_is_broken, in_memory
     use_lock(f, f->client);
 }
 
+TEST_WITH_EACH(a_kept_lock_outlives_its_client, in_memory, in_a_file, tear_down)
+{
+    struct fixture *f = hold(state);
+
+    assert_int_equal(ddblock_lock_keep(f->lock, NULL), DDBLOCK_OK);
+    f->lock = NULL;
+    assert_int_equal(ddblock_client_release_all(f->client, PATIENCE_MS, NULL), DDBLOCK_OK);
+    ddblock_client_close(f->client);
+    f->client = NULL;
+    assert_int_equal(show(f, &f->id).kind, DDBLOCK_ITEM_FAIL_CLOSED);
+}
+
+/* LeakSanitizer notices a handle that is not freed. */
+TEST_WITH_EACH(a_lock_that_is_not_held_is_not_kept_but_freed, in_memory, in_a_file, tear_down)
+{
+    struct fixture *f = hold(state);
+    ddblock_client *other = open_closed(f);
+    ddblock_acquire_options options;
+    ddblock_lock *waiting = NULL;
+    ddblock_error error = {0};
+
+    ddblock_acquire_options_init(&options);
+    options.wait_ms = DDBLOCK_FOREVER;
+    assert_int_equal(ddblock_acquire_start(other, &f->id, &options, &waiting, NULL), DDBLOCK_OK);
+    assert_int_equal(ddblock_lock_keep(waiting, &error), DDBLOCK_LOST);
+    assert_contains(error.message, "not held");
+    assert_int_equal(ddblock_client_release_all(other, PATIENCE_MS, NULL), DDBLOCK_OK);
+    ddblock_client_close(other);
+
+    assert_int_equal(ddblock_client_release_all(f->client, PATIENCE_MS, NULL), DDBLOCK_OK);
+    assert_int_equal(ddblock_lock_keep(f->lock, NULL), DDBLOCK_LOST);
+    f->lock = NULL;
+    assert_int_equal(show(f, &f->id).kind, DDBLOCK_ITEM_ABSENT);
+}
+
 /* The release deletes the item, so there is nowhere to mark the work as done. */
 TEST_WITH_EACH(a_release_as_done_leaves_nothing, in_memory, in_a_file, tear_down)
 {
