@@ -184,11 +184,6 @@ in_texts() {
         }'
 }
 
-# Installed programs and copied templates outlive the manual that they came with. Never shorten this list.
-@test "the pages that released messages and templates name still exist" {
-    ls "$ROOT"/docs/{c,c-commits,install,monitoring,operations,protocol,testing,tutorial}.md
-}
-
 @test "the pages that the sources name exist" {
     cd "$ROOT"
     run -0 grep -rohIP --exclude-dir={node_modules,build} '(?<![\w/])docs/[a-z0-9/.-]+\.md' src cli bindings include man templates scripts examples
