@@ -15,14 +15,13 @@ const text = { must: "a string", isValid: value => typeof value === "string" };
  * ownClient says what happens to an option if the program's own client sends the requests. Options that earlier
  * releases ignored in that case must stay "ignored", with a warning; new ones are "refused". off is the value that
  * turns an option off, by default false. An option with job: true makes the acquisition a run of a job. Such an
- * acquisition can take only one lock. Every new option needs isRecent: true, because a released program may pass a Proxy
- * that throws on names that it does not know.
+ * acquisition can take only one lock.
  *
- * @type {Record<string, {must: string, isValid: Function, ownClient?: string, off?: any, job?: boolean, isRecent?: boolean}>} */
+ * @type {Record<string, {must: string, isValid: Function, ownClient?: string, off?: any, job?: boolean}>} */
 const OPTIONS = {
     waitMs: duration,
     takeOverWaitMs: duration,
-    hardTimeoutMs: { ...timeLeft, isRecent: true },
+    hardTimeoutMs: timeLeft,
     limit: { ...whole, ownClient: "ignored", off: 1 },
     data: { ...text, ownClient: "ignored", off: "" },
     exclusive: { ...flag, ownClient: "refused" },
@@ -38,24 +37,6 @@ const FIELDS = Object.keys(OPTIONS);
 const NAMES = ["signal", ...FIELDS];
 const JOB_FIELDS = FIELDS.filter(name => OPTIONS[name].job);
 
-/** Reads an option by ordinary property access. Some Proxies throw if they lack a name, which then counts as absent.
- * @type {(options: any, name: string) => any} */
-function optionOf(options, name)
-{
-    try
-    {
-        return options[name];
-    }
-    catch (error)
-    {
-        if (name in options)
-        {
-            throw error;
-        }
-        return undefined;
-    }
-}
-
 /** Copies these options into a plain object. Unlike a spread, it includes inherited ones, and those that a Proxy supplies.
  * @type {(options: any, names: string[]) => any} */
 function pick(options, names)
@@ -64,7 +45,7 @@ function pick(options, names)
 
     for (const name of names)
     {
-        const value = optionOf(options, name);
+        const value = options[name];
 
         if (value !== undefined)
         {
@@ -74,30 +55,10 @@ function pick(options, names)
     return copy;
 }
 
-/* In a shorter name, a change of one letter often gives another real word: "date" for "data", or "fail" for "fair". */
-const TYPO_LENGTH_MIN = 5;
-
-/* True if one letter is added, left out or changed, or two are swapped. */
-function isTypo(a, b)
-{
-    const at = [...`${b} `].findIndex((letter, i) => letter !== a[i]);
-    const [x, y] = [a.slice(at), b.slice(at)];
-
-    return x.slice(1) === y || x === y.slice(1) || x.slice(1) === y.slice(1) || x === y[1] + y[0] + y.slice(2);
-}
-
-/* True if the names differ only in case, separators, a unit of time at the end, and one typo. */
-function isNearMiss(given, known)
-{
-    const [a, b] = [given, known].map(name =>
-        name.toLowerCase().replace(/[-_]/g, "").replace(/(ms|millis|(milli)?seconds|secs?|minutes|hours|days)$/, ""));
-
-    return a === b || (known.length >= TYPO_LENGTH_MIN && isTypo(a, b));
-}
-
-/* Throws if a property of options is a near miss of a known name, because the program would run without an option that
- * it relies on. Other unknown names only cause a warning, since earlier releases accepted them. */
-function checkNames(options, known, where)
+/** Throws for an unknown option, because the program would run without something that it relies on. The names in
+ * `ignored` only cause a warning.
+ * @type {(options: any, known: string[], where: string, ignored?: string[]) => void} */
+function checkNames(options, known, where, ignored = [])
 {
     if (typeof options !== "object" || options instanceof AbortSignal)
     {
@@ -107,12 +68,11 @@ function checkNames(options, known, where)
     }
     for (const name of Object.keys(options).filter(given => !known.includes(given) && options[given] !== undefined))
     {
-        const meant = known.find(other => isNearMiss(name, other));
         const fault = `${JSON.stringify(name)} is not an option of ${where}`;
 
-        if (meant !== undefined && options[meant] === undefined)
+        if (!ignored.includes(name))
         {
-            throw errorOf("INVALID", `${fault}. Did you mean "${meant}"?`);
+            throw errorOf("INVALID", `${fault}. The options are ${known.join(", ")}`);
         }
         warnOnce(`${fault}, and is ignored. The options are ${known.join(", ")}`);
     }
@@ -147,8 +107,8 @@ function checkedOptions(options, { hasLibrary, isGroup = false, failsClosed = fa
     checkSignal(options.signal ?? undefined);
     for (const name of FIELDS)
     {
-        const { ownClient, off = false, job, isRecent } = OPTIONS[name];
-        const value = isRecent ? optionOf(options, name) : options[name];
+        const { ownClient, off = false, job } = OPTIONS[name];
+        const value = options[name];
 
         if (value === undefined)
         {

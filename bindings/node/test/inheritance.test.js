@@ -90,26 +90,6 @@ for (const [name, disguise] of Object.entries(DISGUISES))
     });
 }
 
-/** Returns a Proxy that throws if it lacks a name.
- * @param {object} options @param {string} unset more names that it has */
-function strict(options, unset)
-{
-    return new Proxy({ ...Object.fromEntries(unset.split(" ").map(name => [name, undefined])), ...options },
-        { get: (target, name) => (name in target ? target[name] : assert.fail(`${String(name)} is unknown`)) });
-}
-
-testEachWay("a Proxy that throws on unknown names needs only those that it always needed", async way =>
-{
-    const first = await way.failOpen().acquireLock("a",
-        strict({}, "signal waitMs takeOverWaitMs limit data exclusive fair oncePerMs onceSlot atMostOnce everyMs again"));
-    const lock = new way.ddblock.Lock(strict(handOver(way, first, { leaseDurationMs: LEASE_MS }),
-        "type heartbeatPeriodMs sortKey trustLocalTime"));
-
-    assert.deepStrictEqual([lock._config.partitionID, lock.fence().ConditionCheck.Key], ["a", { id: "a" }]);
-    await lock.release();
-    await assert.rejects(way.failOpen().acquireLock("a", { get waitMs() { throw new Error("no budget"); } }), /no budget/);
-});
-
 testEachWay("an acquisition fails if a Proxy cannot supply one of its options", async way =>
 {
     const options = new Proxy({}, { get: (_, name) => (name === "waitMs" ? assert.fail("no budget") : undefined) });

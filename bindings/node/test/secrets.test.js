@@ -23,6 +23,7 @@ const FORMS = {
     "credentials without a key id": place => ({ ...place, credentials: { ...KEYS, accessKeyId: undefined } }),
     "credentials that are a string": place => ({ ...place, credentials: KEYS.secretAccessKey }),
     "misspelt keys": place => ({ ...place, ...KEYS, secretKey: KEYS.secretAccessKey, credential: KEYS }),
+    "keys in a setting of the SDK": place => ({ ...place, ...KEYS, httpOptions: { proxy: `http://me:${MARK}@proxy` } }),
     "keys in place of the region": place => ({ ...place, ...KEYS, region: KEYS }),
     "a password in the endpoint": place => ({ ...place, ...KEYS, endpoint: place.endpoint.replace("//", `//me:${MARK}@`) }),
     "a function in place of a client": place => Object.assign(() => {}, place, KEYS),

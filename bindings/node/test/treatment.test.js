@@ -174,7 +174,7 @@ test("the options of createTable", async () =>
             await assert.rejects(client.createTable({ [name]: value }), invalid(`^${name} must be`));
         }
     }
-    await assert.rejects(client.createTable({ deletion_protection: true }), invalid("Did you mean"));
+    await assert.rejects(client.createTable({ deletion_protection: true }), invalid("is not an option of createTable"));
 });
 
 testEachWay("a method that needs the library works, or says so", async way =>

@@ -34,25 +34,23 @@ async function warningsOf(action)
 
 test.before(() => support.createTable("locks"));
 
-test("an unknown option is named once, and the acquisition works as before", async () =>
+test("a setting of the SDK and a stray argument are named once, and the acquisition works", async () =>
 {
     const warnings = await warningsOf(async () =>
     {
         const dynamodb = { endpoint: support.ENDPOINT, region: "us-east-1", ...support.KEYS, maxRetries: 3 };
-        const client = new FailOpen({ ...CONFIG, dynamodb });
 
-        await client.acquireLock("a", { maxRetries: 1000, unset: undefined });
-        await client.acquireLock("b", { maxRetries: 1000 });
-        await client.acquireLocks(["c"], { timeout: 1000 });
-        await client.acquireLock("d", 5000);
-        await client.close();
+        for (const client of [new FailOpen({ ...CONFIG, dynamodb }), new FailOpen({ ...CONFIG, dynamodb })])
+        {
+            await client.acquireLock("a", { unset: undefined });
+            await client.acquireLock("b", 5000);
+            await client.close();
+        }
     });
 
-    assert.strictEqual(warnings.length, 4, warnings.join("\n"));
-    assert.match(warnings[0], /^"maxRetries" is not an option of "dynamodb"/);
-    assert.match(warnings[1], /^"maxRetries" is not an option of an acquisition/);
-    assert.match(warnings[2], /^"timeout" is not an option .* The options are signal, waitMs, /);
-    assert.match(warnings[3], /must be an object such as \{ signal \}, so this number is ignored/);
+    assert.strictEqual(warnings.length, 2, warnings.join("\n"));
+    assert.match(warnings[0], /^"maxRetries" is not an option of "dynamodb", and is ignored/);
+    assert.match(warnings[1], /must be an object such as \{ signal \}, so this number is ignored/);
 });
 
 test("releaseDone warns only if it comes too late to mark a job's run", async () =>
@@ -73,27 +71,26 @@ test("releaseDone warns only if it comes too late to mark a job's run", async ()
     assert.deepStrictEqual(await after({}, client => client.close()), []);
 });
 
-test("a near miss of an option is refused", async () =>
+test("an unknown option is refused, with the names of the known ones", async () =>
 {
     const client = new FailOpen({ store: memoryStore(), leaseDurationMs: 20000 });
+    const refusal = (name, where, first) =>
+        ({ status: "INVALID", message: new RegExp(`^"${name}" is not an option of ${where}\\. The options are ${first}`) });
 
-    for (const [meant, misses] of Object.entries({
-        oncePerMs: ["oncePer", "once_per_ms", "oncePerMS", "oncePerSeconds", "onecPerMs", "oncePrMs", "oncePerrMs", "onsePerMs"],
-        limit: ["limits", "Limit"],
-        waitMs: ["wait"]
-    }))
+    for (const name of ["oncePer", "timeout", "maxRetries", "wait"])
     {
-        for (const miss of misses)
-        {
-            await assert.rejects(client.withLock("a", { [miss]: 1 }, assert.fail),
-                { status: "INVALID", message: `"${miss}" is not an option of an acquisition. Did you mean "${meant}"?` });
-        }
+        const options = { [name]: 1, waitMs: 0 };
+        const expected = refusal(name, "an acquisition", "signal, waitMs, ");
+
+        await assert.rejects(client.acquireLock("a", options), expected);
+        await assert.rejects(client.acquireLocks(["a"], options), expected);
+        await assert.rejects(client.withLock("a", options, assert.fail), expected);
     }
-    await assert.rejects(client.listLocks({ prefx: "a" }), /Did you mean "prefix"/);
-    assert.throws(() => new FailOpen({ ...CONFIG, dynamodb: { ...support.place(), cafile: "a" } }), /Did you mean "caFile"/);
-    /* Other words, and a second spelling beside the right one. */
-    const warnings = await warningsOf(() => client.withLock("a", { date: 1, fail: 1, wait: 0, waitMs: 0 }, () => {}));
-    assert.strictEqual(warnings.length, 3);
+    assert.deepStrictEqual(await client.listLocks(), []);
+    await assert.rejects(client.listLocks({ startsWith: "a" }), refusal("startsWith", "listLocks", "partition, prefix"));
+    await client.withLock("a", lock => assert.throws(() => lock.fence({ typed: true }), refusal("typed", "fence", "marshalled")));
+    assert.throws(() => new FailOpen({ ...CONFIG, dynamodb: { ...support.place(), useFipsEndpoint: true } }),
+        refusal("useFipsEndpoint", '"dynamodb"', "region, "));
 });
 
 test("a generator does not pass for work that is done", async () =>

@@ -12,6 +12,12 @@ const ITEM_METHODS = ["getItem", "putItem", "deleteItem"]; /* The npm package's 
 const TEXT_OPTIONS = ["region", "endpoint", "caFile", "profile"];
 const CREDENTIAL_OPTIONS = ["credentials", "accessKeyId", "secretAccessKey", "sessionToken", "expiration", "expireTime"];
 
+/* A program may pass on the settings that it gave its SDK client. These do not choose the table, so they can be ignored. */
+const SDK_OPTIONS = ["apiVersion", "apiVersions", "convertEmptyValues", "convertResponseTypes", "correctClockSkew",
+    "customUserAgent", "dynamoDbCrc32", "httpOptions", "logger", "maxAttempts", "maxRedirects", "maxRetries",
+    "paramValidation", "params", "requestHandler", "retryDelayOptions", "retryMode", "signatureVersion", "sslEnabled",
+    "systemClockOffset", "tls", "wrapNumbers"];
+
 /* The options that the addon copies into ddblock_dynamodb_options. */
 const FIELDS = ["lockTable", "partitionKey", "sortKey", ...TEXT_OPTIONS, "accessKeyId", "secretAccessKey", "sessionToken",
     "caExtra", "caFallback"];
@@ -168,7 +174,7 @@ function placeOfOptions(options)
     const pair = options.accessKeyId === undefined ? undefined : options;
     const credentials = options.credentials ?? pair;
 
-    checkNames(options, [...TEXT_OPTIONS, ...CREDENTIAL_OPTIONS], "\"dynamodb\"");
+    checkNames(options, [...TEXT_OPTIONS, ...CREDENTIAL_OPTIONS], "\"dynamodb\"", SDK_OPTIONS);
     for (const name of TEXT_OPTIONS)
     {
         if (options[name] !== undefined && typeof options[name] !== "string")
