@@ -7,7 +7,7 @@
 
 #include "base/heap.h"
 #include "engine/loop/retry_quota.h"
-#include "engine/loop/task.h"
+#include "engine/loop/task_queue.h"
 #include "engine/loop/wait_list.h"
 #include "engine/report/metrics.h"
 #include "store/store.h"
@@ -20,17 +20,13 @@ struct loop_host {
     void *user;
 };
 
-struct task_queue {
-    struct task *first;
-    struct task *last;
-};
-
 struct loop {
     struct backend *backend;
     struct loop_host host;
     struct heap timers;
     struct wait_lists wait_lists;
     struct task *tasks;
+    struct task *unvisited; /* where a walk over the tasks continues, even if some of them end */
     size_t task_count;
     struct task_queue queues[QUEUES];
     size_t overtaken; /* renewals sent in a row while a release was waiting */

@@ -29,6 +29,7 @@ struct probe {
     enum notice notice;    /* the last one */
     ddblock_status status; /* of it */
     char message[256];     /* of the last reply that failed */
+    uintptr_t frame;       /* where the stack stood in its last step */
     bool always_due;
 };
 
@@ -45,6 +46,7 @@ static struct effects probe_step(struct task *task, const struct event *event)
     struct effects effects = {.wake_at = event->now};
 
     probe->steps++;
+    probe->frame = (uintptr_t)__builtin_frame_address(0);
     return probe->always_due ? effects : machine_step(&probe->machine, event);
 }
 
@@ -380,6 +382,70 @@ TEST_WITH(one_that_ends_at_once_lets_the_next_begin, set_up, tear_down)
     assert_int_equal(first.notice, NOTICE_NOT_ACQUIRED);
     assert_int_equal(first.ended, 1);
     assert_int_equal(second.machine.state, STATE_ACQUIRING);
+}
+
+/* ------------------------------------------------------------------ stalls */
+
+static void start_with_hard_timeout(struct fixture *f, struct probe *probe, int64_t ms)
+{
+    probe_init(probe, f->ids[0], f);
+    probe->machine.params.hard_timeout = hard_timeout_from(f->host.now, duration_from_ms(ms));
+    probe->task.hard_timeout_at = probe->machine.params.hard_timeout.end;
+    assert_true(loop_start(&f->loop, &probe->task));
+}
+
+static void refuse_first(struct fixture *f)
+{
+    struct record holder = {.kind = RECORD_FAIL_OPEN,
+                            .token = 7,
+                            .lease_ms = 10 * LEASE_MS,
+                            .acquired_time_unix_ms = -1};
+
+    (void)loop_iterate(&f->loop);
+    fake_store_reply(&f->store, 0, (struct outcome){.kind = OUTCOME_REFUSED, .record = holder});
+    (void)loop_iterate(&f->loop);
+}
+
+TEST_WITH(thousands_of_waiters_end_after_a_stall_on_a_flat_stack, set_up, tear_down)
+{
+    enum { WAITERS = 6000 };
+    struct fixture *f = *state;
+    static struct probe probes[WAITERS];
+
+    for (size_t i = 0; i < WAITERS; i++) {
+        start_with_hard_timeout(f, &probes[i], i == 0 ? 1000 : 2000);
+    }
+    refuse_first(f);
+    fake_host_pass_ms(&f->host, 3000);
+    (void)loop_iterate(&f->loop);
+    for (size_t i = 1; i < WAITERS; i++) {
+        assert_int_equal(probes[i].ended, 1);
+        assert_int_equal(probes[i].status, DDBLOCK_UNAVAILABLE);
+        assert_int_equal(probes[i].frame, probes[1].frame);
+    }
+    assert_null(f->loop.tasks);
+}
+
+/* A walk goes from the newest task to the oldest. So the newest must be first in the wait list. */
+TEST_WITH(a_walk_does_not_step_a_task_that_an_earlier_step_has_ended, set_up, tear_down)
+{
+    struct fixture *f = *state;
+    static struct probe probes[3];
+    unsigned steps;
+
+    for (size_t i = 0; i < 3; i++) {
+        start_with_hard_timeout(f, &probes[i], 1000);
+    }
+    wait_list_keep_news(probes[0].task.wait_list)->needed_until = INSTANT_NEVER;
+    refuse_first(f);
+    assert_false(loop_post(&f->loop, &probes[0].task, EVENT_CANCEL));
+    refuse_first(f);
+    assert_int_equal(probes[2].machine.state, STATE_WAITING);
+    steps = probes[1].steps;
+    fake_host_pass_ms(&f->host, 2000);
+    loop_renew_and_poll_all(&f->loop);
+    assert_int_equal(probes[1].steps, steps + 1);
+    assert_int_equal(probes[1].ended + probes[2].ended, 2);
 }
 
 /* ------------------------------------------------------------------ dropping */
