@@ -57,6 +57,7 @@ static void begin(struct checker *checker, const struct history_event *event)
         .fair = event->fair,
         .walls_differ = event->walls_differ,
         .by_wall_clocks = event->by_wall_clocks,
+        .timeout_ns = event->timeout_ns,
         .hard_timeout_ns = event->hard_timeout_ns,
         .waits_end_ns = event->waits_end_ns,
         .take_overs_end_ns = event->take_overs_end_ns,
@@ -309,6 +310,7 @@ bool checker_feed(struct checker *checker, const struct history_event *event)
         learn(checker, event);
         check_look(checker, event);
         checker_note_busy(checker, event);
+        checker_note_hurry(checker, event);
         break;
     case HISTORY_NOTICE:
         checker->told_ns[event->actor] = event->at_ns;

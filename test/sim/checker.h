@@ -73,6 +73,8 @@ struct acquisition {
     bool fair; /* this and the next two are as in struct history_event */
     bool walls_differ;
     bool by_wall_clocks;
+    int64_t timeout_ns;   /* as in struct history_event */
+    bool has_seen_item;   /* an answer has shown it */
     bool read_stale;      /* one of its reads was old */
     int64_t number;       /* with which it has tried to join the queue; 0: it has not */
     int64_t queued_ns;    /* since when that has been in the item; 0: it is not */

@@ -34,6 +34,7 @@ void check_turn(struct checker *checker, const struct history_event *event);
 void check_wait_list(struct checker *checker, const struct history_event *event);
 
 /* checker_queue.c */
+void checker_note_hurry(struct checker *checker, const struct history_event *answer);
 void check_queue_write(struct checker *checker, const struct history_event *event);
 void check_queue_change(struct checker *checker, const struct history_event *event);
 void check_queue_left(struct checker *checker, const struct history_event *event);

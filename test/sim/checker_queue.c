@@ -30,6 +30,21 @@ bool checker_queue_may_refuse(const struct item *item, const struct acquisition 
     return acquisition->fair && has_queue && (item->held || recent || acquisition->walls_differ);
 }
 
+/* With less time left when it first sees the item, a fair acquisition may count from the wall clock
+ * of the last holder. A wait list or an outage can have used up the rest of its timeout. */
+#define HURRIED_NS INT64_C(10500000000)
+
+void checker_note_hurry(struct checker *checker, const struct history_event *answer)
+{
+    struct acquisition *own = checker_acquisition(checker, answer->acquisition);
+    int64_t used_ns = (answer->at_ns - own->started_ns) / 10 * 11;
+
+    if (!own->has_seen_item && answer->shown != SHOWN_NOTHING) {
+        own->has_seen_item = true;
+        own->by_wall_clocks |= own->timeout_ns - used_ns < HURRIED_NS;
+    }
+}
+
 /* The exceptions that docs/protocol.md names. */
 static bool may_pass(const struct checker *checker, const struct item *item,
                      const struct acquisition *passer)

@@ -86,6 +86,7 @@ struct history_event {
     struct once_run run; /* what it is for */
     bool fair;
     bool walls_differ;         /* its wall clock may differ from that of others */
+    int64_t timeout_ns;        /* by its own clock, which may be 10 % fast */
     int64_t hard_timeout_ns;   /* when it ends; 0: there is none */
     int64_t waits_end_ns;      /* when its waits end, a little earlier */
     int64_t take_overs_end_ns; /* after this, a take-over and its settle time do not fit into it */
