@@ -18,7 +18,8 @@
 #define OPENSSL_FUNCTIONS(X) \
     X(OPENSSL_version_major) X(OPENSSL_version_minor) X(CRYPTO_clear_free) \
     X(ERR_set_mark) X(ERR_pop_to_mark) X(ERR_peek_last_error) \
-    X(BIO_new_file) X(BIO_new_mem_buf) X(BIO_free) X(PEM_read_bio) X(ASN1_get_object) \
+    X(BIO_new_file) X(BIO_new_mem_buf) X(BIO_ctrl) X(BIO_free) \
+    X(PEM_read_bio) X(ASN1_get_object) \
     X(d2i_X509_NAME) X(X509_NAME_cmp) X(X509_NAME_free) X(X509_NAME_get0_der) \
     X(d2i_X509) X(d2i_X509_AUX) X(X509_free) X(X509_OBJECT_set1_X509) \
     X(X509_LOOKUP_meth_new) X(X509_LOOKUP_meth_set_get_by_subject) X(X509_LOOKUP_get_store) \
