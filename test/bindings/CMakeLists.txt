@@ -1,7 +1,8 @@
 add_suites()
 
 if(CMAKE_CXX_COMPILER)
-    foreach(test hpp_test hpp_errors_test hpp_fail_closed_test hpp_hard_timeout_test hpp_release_test hpp_request_test)
+    foreach(test hpp_test hpp_conversions_test hpp_errors_test hpp_fail_closed_test hpp_hard_timeout_test
+                 hpp_release_test hpp_request_test)
         add_executable(bindings_${test} ${test}.cpp)
         target_compile_options(bindings_${test} PRIVATE -Werror)
         target_link_libraries(bindings_${test} PRIVATE ddblock_static)

@@ -22,10 +22,37 @@ void discard(ddblock::client &client, std::error_code &code)
     client.try_acquire_with("a", ddblock::acquire_options());
     client.acquire_all({"a", "b"});
     client.acquire_start("a");
+    client.acquire("a").never_wait();
 }
 CPP
     run -0 g++ -std=c++17 -fsyntax-only -I"$ROOT/include" discard.cpp
     [ "$(grep -c 'Wunused-result' <<<"$output")" -eq "$(grep -c '^    client' discard.cpp)" ]
+}
+
+@test "a lock that would be released before the work is refused" {
+    local standard
+    cat >early.cpp <<'CPP'
+#include <ddblock/ddblock.hpp>
+void work(ddblock::client &client, std::error_code &code)
+{
+    if (client.try_acquire("a")) {}
+    if (client.try_acquire_with("a", ddblock::acquire_options())) {}
+    while (!client.try_acquire("a")) {}
+    if (client.try_acquire("a") != std::nullopt) {}
+    if (client.try_acquire("a") == std::nullopt) {}
+    if (std::nullopt != client.try_acquire("a")) {}
+    if (std::nullopt == client.try_acquire("a")) {}
+    if (client.acquire("a", code)) {}
+    if (*client.try_acquire("a")) {}
+    { auto &lock = client.acquire("a").never_wait(); }
+    { auto &lock = client.try_acquire("a")->never_wait(); }
+}
+CPP
+    for standard in c++17 c++20; do
+        LC_ALL=C run -1 g++ -std=$standard -fsyntax-only -I"$ROOT/include" early.cpp
+        diff <(sed -nE 's/^early.cpp:([0-9]+):.* error: (use of deleted|cannot bind).*/\1/p' <<<"$output" | uniq) \
+            <(grep -n '^    ' early.cpp | cut -d: -f1)
+    done
 }
 
 @test "cpp.md: the program follows a leader, and then leads" {

@@ -36,7 +36,7 @@ void what_another_holds()
     std::error_code code;
 
     EXPECT(!other.try_acquire("a").has_value());
-    EXPECT(!other.acquire_within("a", 0ms, code));
+    EXPECT(!other.acquire_within("a", 0ms, code).held());
     EXPECT(code == DDBLOCK_NOT_ACQUIRED);
     EXPECT(code.category() == ddblock::category());
     EXPECT(std::string(code.category().name()) == "ddblock");
@@ -52,7 +52,7 @@ void what_another_holds()
     lock.release();
     auto tried = other.try_acquire("a");
     EXPECT(tried.has_value() && tried->token() == 2);
-    EXPECT(other.acquire("b", code) && !code);
+    EXPECT(other.acquire("b", code).held() && !code);
 }
 
 void trying_with_options()
@@ -64,13 +64,13 @@ void trying_with_options()
     auto plain = &ddblock::client::try_acquire; /* an overload would break this */
 
     EXPECT(lock.has_value() && ddblock::data_of(store.show("a")) == "mine");
-    EXPECT(!(client.*plain)("a"));
-    EXPECT(!client.try_acquire_with("a", job));
+    EXPECT(!(client.*plain)("a").has_value());
+    EXPECT(!client.try_acquire_with("a", job).has_value());
     auto start = std::chrono::steady_clock::now();
-    EXPECT(!client.try_acquire_with("a", ddblock::acquire_options().within(100ms)));
+    EXPECT(!client.try_acquire_with("a", ddblock::acquire_options().within(100ms)).has_value());
     EXPECT(std::chrono::steady_clock::now() - start >= 90ms);
     lock->release_done();
-    EXPECT(!client.try_acquire_with("a", job));
+    EXPECT(!client.try_acquire_with("a", job).has_value());
 }
 
 void a_holder_learns_that_its_lock_was_broken()
@@ -140,7 +140,7 @@ void codes_in_place_of_exceptions()
     EXPECT(ddblock::lock().fence(code).empty() && code == DDBLOCK_INVALID);
     EXPECT(lock.fence(code).find("ConditionCheck") != std::string::npos && !code);
     EXPECT(store.list(code).size() == 1 && !code);
-    EXPECT(!wrong.acquire("a", code) && code == DDBLOCK_INVALID);
+    EXPECT(!wrong.acquire("a", code).held() && code == DDBLOCK_INVALID);
     EXPECT(!wrong.next_event() && wrong.event_fd() == -1);
     client.release_all(60s, code);
     EXPECT(!code);

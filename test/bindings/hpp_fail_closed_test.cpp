@@ -91,10 +91,11 @@ void each_way_to_acquire_respects_the_holder()
     lock theirs = client(store, closed().owned_by("them")).acquire("b");
     std::error_code code;
 
-    EXPECT(!own.try_acquire("b"));
-    EXPECT(!own.try_acquire_with("b", acquire_options().take_over_within(ddblock::forever)));
-    EXPECT(!own.acquire("b", code) && code == DDBLOCK_NOT_ACQUIRED);
-    EXPECT(!own.acquire_within("b", 20ms, code) && code == DDBLOCK_NOT_ACQUIRED);
+    EXPECT(!own.try_acquire("b").has_value());
+    EXPECT(!own.try_acquire_with("b", acquire_options().take_over_within(ddblock::forever))
+                .has_value());
+    EXPECT(!own.acquire("b", code).held() && code == DDBLOCK_NOT_ACQUIRED);
+    EXPECT(!own.acquire_within("b", 20ms, code).held() && code == DDBLOCK_NOT_ACQUIRED);
     EXPECT(own.acquire_all({"a", "b"}, acquire_options().within(0ms), code).empty());
     EXPECT(code == DDBLOCK_NOT_ACQUIRED && kind(store, "a") == DDBLOCK_ITEM_ABSENT);
 
@@ -135,7 +136,7 @@ void a_held_lock_has_no_lease_token_or_data()
           acquire_options().excluding(2), acquire_options().fairly(),
           acquire_options().once_per(1h), acquire_options().once_in_slot(1),
           acquire_options().every(1h), acquire_options().run_again()}) {
-        EXPECT(!own.acquire("a", refused, code) && code == DDBLOCK_INVALID);
+        EXPECT(!own.acquire("a", refused, code).held() && code == DDBLOCK_INVALID);
     }
 }
 
@@ -149,7 +150,7 @@ void the_other_kinds_options_have_no_effect(ddblock::milliseconds value)
     lock held = own.acquire("a");
     auto group = own.acquire_all({"b", "c"});
 
-    EXPECT(!client(store, ignored).try_acquire("a"));
+    EXPECT(!client(store, ignored).try_acquire("a").has_value());
     std::this_thread::sleep_for(10ms);
     EXPECT(held.remaining() == ddblock::forever && group[1].remaining() == ddblock::forever);
     held.release();
@@ -213,10 +214,10 @@ void an_exception_keeps_only_the_locks_that_asked()
         group[0].keep_on_failure(code);
         throw std::runtime_error("the work failed");
     } catch (const std::runtime_error &) {
-        EXPECT(!code && !own.try_acquire("a") && own.try_acquire("b"));
+        EXPECT(!code && !own.try_acquire("a").has_value() && own.try_acquire("b").has_value());
     }
     store.break_lock("a", store.show("a"));
-    EXPECT(own.try_acquire("a"));
+    EXPECT(own.try_acquire("a").has_value());
 }
 
 void expect_keep_refused(lock &refused, std::string_view reason)
@@ -249,7 +250,7 @@ void only_a_held_fail_closed_lock_can_be_kept()
     expect_keep_refused(waiter, "not held");
     expect_keep_refused(empty, "not held");
     expiring = lock();
-    EXPECT(open.try_acquire("open"));
+    EXPECT(open.try_acquire("open").has_value());
 }
 
 } // namespace

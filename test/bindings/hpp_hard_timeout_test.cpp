@@ -47,7 +47,8 @@ const struct way {
     {"try_acquire_with",
      [](client &own, const acquire_options &how) {
          bool is_busy = false;
-         ddblock_status status = status_of([&] { is_busy = !own.try_acquire_with("a", how); });
+         ddblock_status status =
+             status_of([&] { is_busy = !own.try_acquire_with("a", how).has_value(); });
 
          return is_busy ? DDBLOCK_NOT_ACQUIRED : status;
      }},
@@ -98,7 +99,7 @@ void a_busy_lock_is_reported_as_busy()
     const auto start = steady_clock::now();
 
     expect_on_time(own, 1s, DDBLOCK_NOT_ACQUIRED);
-    EXPECT(!own.try_acquire_with("a", acquire_options().hard_timeout(1h)));
+    EXPECT(!own.try_acquire_with("a", acquire_options().hard_timeout(1h)).has_value());
     EXPECT(steady_clock::now() - start < lease / 2); /* try_acquire_with() still does not wait */
 }
 

@@ -209,7 +209,7 @@ void a_writer_excludes_readers()
     reader.release();
     writer.acquire_wait(20s);
     EXPECT(writer.token() == 1 && writer.slot_token(2) == 2 && writer.slot_token(3) == 1);
-    EXPECT(!client.acquire("a", ddblock::acquire_options().shared_by(3).within(0s), code));
+    EXPECT(!client.acquire("a", ddblock::acquire_options().shared_by(3).within(0s), code).held());
 }
 
 void a_lock_moves()
@@ -332,7 +332,8 @@ void a_loop_starts_and_drops()
     EXPECT(waiting.token() == 2);
     waiting = ddblock::lock(); /* which does not wait for the release */
     EXPECT(client.acquire("a").token() == 3);
-    EXPECT(!client.acquire_start("", ddblock::acquire_options(), code) && code == DDBLOCK_INVALID);
+    EXPECT(!client.acquire_start("", ddblock::acquire_options(), code).held() &&
+           code == DDBLOCK_INVALID);
 }
 
 void a_dead_holder_is_watched_across_stores()
@@ -344,7 +345,7 @@ void a_dead_holder_is_watched_across_stores()
     std::error_code code;
 
     EXPECT(store.export_sighting("a").empty());
-    EXPECT(!client.try_acquire("a"));
+    EXPECT(!client.try_acquire("a").has_value());
     EXPECT(store.import_sighting("a", store.export_sighting("a")));
     EXPECT(!store.import_sighting("a", "nonsense"));
     auto taken =
@@ -366,11 +367,11 @@ void work_is_done_once_in_a_period()
 
     client.acquire("a", once).release(); /* which has failed */
     client.acquire("a", once).release_done();
-    EXPECT(!client.acquire("a", once, code));
+    EXPECT(!client.acquire("a", once, code).held());
     EXPECT(code == DDBLOCK_DONE);
     client.acquire("b", ddblock::acquire_options().once_in_slot(2)).release_done(code);
     EXPECT(!code);
-    EXPECT(!client.acquire("b", ddblock::acquire_options().once_in_slot(1), code));
+    EXPECT(!client.acquire("b", ddblock::acquire_options().once_in_slot(1), code).held());
     EXPECT(code == DDBLOCK_DONE);
 
     client.acquire("a", ddblock::acquire_options().every(1h).run_again())
