@@ -125,10 +125,12 @@ const REPLIES = {
 for (const [status, fates] of Object.entries(REPLIES))
 {
     const retryable = ["THROTTLED", "UNAVAILABLE"].includes(status);
-    const tokens = { THROTTLED: "012", UNAVAILABLE: "012", IN_DOUBT: "0000" }[status] ?? "0";
+    const kept = { THROTTLED: "000", UNAVAILABLE: "000", IN_DOUBT: "0000" }[status] ?? "0";
 
     fates.forEach((fate, i) => test(`reply ${i} of ${status} has that status, and does not end a doubt`, async () =>
     {
+        const tokens = retryable && fate().body[0].includes("#TransactionCanceledException") ? "012" : kept;
+
         await expect({ ...await begin([fate]), timeoutMs: 200 }, { status, retryable, tokens });
         await expect({ ...await begin([dropped, fate]), timeoutMs: 200 }, { code: "CommitInDoubt", tokens: tokens === "0" ? "00" : "0000" });
     }));
@@ -150,7 +152,8 @@ test("of the reasons of the program's items, the gravest decides", async () =>
 /* The fates of the attempts, and the result with a timeout of 1 s. */
 const STORIES = {
     "a success ends the commit": [[applied], { status: "OK", sentMs: [0], endMs: 0 }],
-    "the token of the first doubt is kept": [[throttled, dropped, throttled, dropped, applied], { status: "OK", tokens: "01111" }],
+    "only a cancellation before any doubt changes the token":
+        [[throttled, cancelled(CONFLICT), dropped, cancelled(CONFLICT), applied], { status: "OK", tokens: "00222" }],
     "refusals are repeated for half the timeout": [[throttled], { sentMs: [0, 20, 60, 140, 300], endMs: 500 }],
     "a doubt is repeated for the whole timeout": [[dropped], { sentMs: [0, 20, 60, 140, 300, 620], endMs: 1000 }],
     "an attempt gets half the timeout, or the rest": [[silent], { status: "IN_DOUBT", tokens: "00", sentMs: [0, 520], endMs: 1000 }],

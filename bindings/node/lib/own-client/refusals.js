@@ -60,6 +60,18 @@ function parse(body)
     }
 }
 
+/** @type {(reply: any) => string} */
+function codeOf(reply)
+{
+    return String(reply.__type ?? "").replace(/^.*#/, "");
+}
+
+/** @type {(outcome: Outcome) => boolean} */
+function isCancellation({ reply })
+{
+    return codeOf(parse(reply ?? "")) === "TransactionCanceledException";
+}
+
 /** There is one reason for each item, in their order, so those of the fences come last (API reference,
  * TransactionCanceledException).
  * @type {(reasons: any[], itemCount: number) => Outcome | undefined} */
@@ -85,7 +97,7 @@ function outcomeOfReasons(reasons, itemCount)
 function outcomeOfRefusal({ httpStatus, body }, itemCount)
 {
     const reply = parse(body);
-    const code = String(reply.__type ?? "").replace(/^.*#/, "");
+    const code = codeOf(reply);
     const status = /** @type {(keyof CODES)[]} */ (Object.keys(CODES)).find(each => CODES[each].includes(code));
     const words = ABOUT_CREDENTIALS.test(code) ? "" : reply.message ?? reply.Message;
 
@@ -98,4 +110,4 @@ function outcomeOfRefusal({ httpStatus, body }, itemCount)
     return { ...outcome, reply: body };
 }
 
-module.exports = { outcomeOfRefusal };
+module.exports = { isCancellation, outcomeOfRefusal };

@@ -16,6 +16,7 @@ static void release(void)
 #define SILENCE            SUCCESS_AFTER(HOUR_MS)
 #define NO_CONNECTION(ms)  ANSWER(.result = HTTP_NOT_SENT, .after_ms = (ms))
 #define CONFLICT           REFUSAL("TransactionConflictException", .after_ms = 0)
+#define CANCELLED          ANSWER(.status = 400, .body = CANCELLATION("{\"Code\":\"TransactionConflict\"}"))
 #define BAD_DATE(minutes)  REFUSAL("InvalidSignatureException", .ahead_minutes = (minutes))
 #define ERROR_AT(minutes)  ANSWER(.status = 500, .ahead_minutes = (minutes))
 
@@ -52,10 +53,10 @@ static const struct story {
     {WRITE, AUTO, {&THROTTLING}, "0 500 1500 3500 4980", DDBLOCK_THROTTLED, 4980},
     {WRITE, 12000, {&THROTTLING}, "0 500 1500 3500 6000 6980", DDBLOCK_THROTTLED, 6980},
     {WRITE, 400, {NO_CONNECTION(0)}, "0 12 37 87 180", DDBLOCK_UNAVAILABLE, 180},
-    {COMMIT, AUTO, {&THROTTLING}, "0a 500b 1500c 3500d 4980e", DDBLOCK_THROTTLED, 4980},
+    {COMMIT, AUTO, {&THROTTLING}, "0a 500a 1500a 3500a 4980a", DDBLOCK_THROTTLED, 4980},
     {COMMIT, AUTO, {&LOST_REPLY, &THROTTLING},
      "0a 12a 1012a 3012a 5512a 8012a 9780a", DDBLOCK_IN_DOUBT, 9780},
-    {COMMIT, 600, {CONFLICT},
+    {COMMIT, 600, {CANCELLED},
      "0a 25b 50c 75d 100e 125f 150g 175h 200i 225j 250k 275l 280m", DDBLOCK_UNAVAILABLE, 280},
     {WRITE, AUTO, {CONFLICT, CONFLICT, &THROTTLING, &SUCCESS}, "0 25 50 550", DDBLOCK_OK, 550},
     {WRITE, AUTO, {REFUSAL("Throttling", .retry_after_ms = 3000), NO_CONNECTION(0), &SUCCESS},
@@ -68,7 +69,7 @@ static const struct story {
 
     /* A wrong clock is corrected once in a row. */
     {WRITE, AUTO, {BAD_DATE(20), &SUCCESS}, "0 25", DDBLOCK_OK, 25},
-    {COMMIT, AUTO, {BAD_DATE(-20), &SUCCESS}, "0a 25b", DDBLOCK_OK, 25},
+    {COMMIT, AUTO, {BAD_DATE(-20), &SUCCESS}, "0a 25a", DDBLOCK_OK, 25},
     {COMMIT, AUTO, {&LOST_REPLY, BAD_DATE(-20), &SUCCESS}, "0a 12a 37a", DDBLOCK_OK, 37},
     {WRITE, AUTO, {BAD_DATE(1), &SUCCESS}, "0", DDBLOCK_DENIED, 0},
     {READ, AUTO, {ERROR_AT(20), BAD_DATE(20), &SUCCESS}, "0 12", DDBLOCK_DENIED, 12},
@@ -80,8 +81,17 @@ static const struct story {
     {COMMIT, AUTO, {ERROR_AT(5), &SUCCESS}, "0a 12a", DDBLOCK_OK, 12},
     {COMMIT, AUTO, {ERROR_AT(7), &SUCCESS}, "0a", DDBLOCK_IN_DOUBT, 12},
     {COMMIT, AUTO, {ERROR_AT(4), ERROR_AT(8), &SUCCESS}, "0a 12a", DDBLOCK_IN_DOUBT, 37},
-    {COMMIT, AUTO, {BAD_DATE(20), &LOST_REPLY, &SUCCESS}, "0a 25b 37b", DDBLOCK_OK, 37},
-    {COMMIT, AUTO, {BAD_DATE(-20), ERROR_AT(-10), &SUCCESS}, "0a 25b", DDBLOCK_IN_DOUBT, 37},
+    {COMMIT, AUTO, {BAD_DATE(20), &LOST_REPLY, &SUCCESS}, "0a 25a 37a", DDBLOCK_OK, 37},
+    {COMMIT, AUTO, {BAD_DATE(-20), ERROR_AT(-10), &SUCCESS}, "0a 25a", DDBLOCK_IN_DOUBT, 37},
+    {COMMIT, AUTO, {REFUSAL("Throttling", .ahead_minutes = 10), &SUCCESS},
+     "0a 500a", DDBLOCK_OK, 500},
+    {COMMIT, AUTO, {NO_CONNECTION(0), BAD_DATE(20), &SUCCESS}, "0a 12b 37b", DDBLOCK_OK, 37},
+    {COMMIT, AUTO, {&THROTTLING, BAD_DATE(20), &SUCCESS}, "0a 500a", DDBLOCK_DENIED, 525},
+
+    /* Only a cancellation before any doubt changes a token that was sent. */
+    {COMMIT, AUTO, {CONFLICT, CANCELLED, &LOST_REPLY, CANCELLED, &SUCCESS},
+     "0a 25a 50b 62b 87b", DDBLOCK_OK, 87},
+    {COMMIT, AUTO, {&THROTTLING, NO_CONNECTION(0), &SUCCESS}, "0a 500a 525a", DDBLOCK_OK, 525},
 
     /* Once its lock is gone, a commit is sent again only to end a doubt. */
     {COMMIT, AUTO, {REFUSAL("Throttling", .meanwhile = release), &SUCCESS},
