@@ -44,3 +44,23 @@ TEST_ON_BOTH_EMULATORS(only_a_free_lock_is_deleted)
     assert_int_equal(delete_lock(&table, *state, NULL), DDBLOCK_INVALID);
     table_close(&table);
 }
+
+TEST_ON_MAIN_EMULATOR(a_deletion_in_doubt_says_so_although_its_retry_is_refused)
+{
+    ddblock_id id = ddblock_id_string("lock");
+    ddblock_dynamodb_options options;
+    struct table table;
+    ddblock_error error = {0};
+
+    table_open(&table, *state);
+    options = emulator_options(table.name, table.proxy.endpoint);
+    assert_int_equal(setenv("AWS_MAX_ATTEMPTS", "2", 1), 0);
+    fault_proxy_tell(&table.proxy, "on DeleteItem 1 apply 500");
+    fault_proxy_tell(&table.proxy, "on DeleteItem 2+ refuse 400");
+    expect_status(ddblock_table_delete_lock(&options, &id, &error), DDBLOCK_UNAVAILABLE, &error);
+    assert_contains(error.message, "may or may not have been deleted");
+    expect_status(ddblock_table_delete_lock(&options, &id, &error), DDBLOCK_THROTTLED, &error);
+    assert_lacks(error.message, "deleted");
+    assert_int_equal(unsetenv("AWS_MAX_ATTEMPTS"), 0);
+    table_close(&table);
+}
