@@ -5,9 +5,13 @@
 #undef curl_easy_setopt
 #undef curl_multi_setopt
 
+#include <dlfcn.h>
 #include <stdarg.h>
+#include <stdbool.h>
+#include <string.h>
 
 #include "base/late_library.h"
+#include "base/status.h"
 
 /* The library has had this file name since 2006: https://curl.se/libcurl/c/libcurl.html. */
 #define CURL_FILE "libcurl.so.4"
@@ -42,7 +46,47 @@
     X_OWN(curl_multi_setopt)
 /* clang-format on */
 
-LATE_LIBRARY(late_curl, CURL_FILE, NULL, FUNCTIONS)
+/* Returns an address inside the libcurl that this scope provides, or NULL if it provides none. A
+ * function's own address would not do, since it may be that of a stub or a wrapper. */
+static const char *text_of_copy(void *scope)
+{
+    void *symbol = scope != NULL ? dlsym(scope, "curl_easy_strerror") : NULL;
+    __typeof__(&curl_easy_strerror) explain = NULL;
+
+    memcpy(&explain, &symbol, sizeof(explain)); /* POSIX allows this: dlsym(3p) */
+    return explain != NULL ? explain(CURLE_OK) : NULL;
+}
+
+static bool is_shared_libcurl(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    const char *name = slash != NULL ? slash + 1 : path;
+
+    return strncmp(name, "libcurl", strlen("libcurl")) == 0 && strstr(name, ".so") != NULL;
+}
+
+/* libcurl calls its own public functions, and the dynamic linker resolves those calls to a copy
+ * that the program exports (dlopen(3), "Symbol references in the shared object"). The two copies
+ * then use each other's handles, and crash. Another shared libcurl, such as Debian's
+ * libcurl-gnutls, is kept apart by symbol versions. */
+static ddblock_status refuse_second_copy(void *handle, void **ret_preferred, ddblock_error *error)
+{
+    const char *text = text_of_copy(dlopen(NULL, RTLD_NOW));
+    Dl_info file;
+
+    (void)ret_preferred;
+    (void)dlerror(); /* clear the error, so that the program does not see it */
+    if (text == NULL || text == text_of_copy(handle) || dladdr(text, &file) == 0 ||
+        is_shared_libcurl(file.dli_fname)) {
+        return DDBLOCK_OK;
+    }
+    return status_set(error, DDBLOCK_INVALID,
+                      "this program cannot use a table, since it exports a static libcurl, whose "
+                      "functions replace those of the system's: link the program or library that "
+                      "contains it with -Wl,--exclude-libs,ALL");
+}
+
+LATE_LIBRARY(late_curl, CURL_FILE, refuse_second_copy, FUNCTIONS)
 
 /* curl_easy_setopt and curl_multi_setopt take a variadic argument, whose type follows from the
  * option's number: "#define CURLOPTTYPE_LONG 0", and so on, in curl.h. */
