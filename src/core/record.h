@@ -15,8 +15,8 @@ enum record_kind {
     RECORD_FAIL_OPEN,   /* has a fencing token, a lease and a guid, all well-formed */
     RECORD_FAIL_CLOSED, /* has no fencing token */
     RECORD_BAD,         /* a malformed lock; defect says why */
-    RECORD_STRANGER,    /* has no token, and lacks a guid or an owner: another program's record. A
-                           fail-closed acquisition waits until it is gone; defect says what it is */
+    RECORD_STRANGER,    /* has no token, and lacks an owner or a lock's guid: another program's
+                           record, as defect says. A fail-closed acquisition waits for it to go */
 };
 
 /* A lease of 1 ms or less means released. */

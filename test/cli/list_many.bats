@@ -19,7 +19,7 @@ fill_between_jobs() {
     ddblock run --every 1h a-first-one -- true
     ddblock run --every 1h the-last-one -- true
     sqlite3 "${PLACE[1]}" "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 100000)
-        INSERT INTO locks SELECT 'S', CAST(printf('lock-%06d', i) AS BLOB), '', x'', randomblob(16), NULL, NULL,
+        INSERT INTO locks SELECT 'S', CAST(printf('lock-%06d', i) AS BLOB), '', x'', randomblob(64), NULL, NULL,
             NULL, 'x' FROM n"
 }
 

@@ -3,6 +3,7 @@
 #include <stdbool.h>
 
 #include "support/dynamodb.h"
+#include "support/lock_guid.h"
 #include "support/raw_dynamodb.h"
 #include "support/testing.h"
 
@@ -109,7 +110,8 @@ TEST_ON_BOTH_EMULATORS(foreign_items_are_listed_as_what_they_are)
     assert_non_null(body);
     table_open(&table, *state);
     put_item(&table, getenv(*state), "a\\u0001\\\"", ",\"fencingToken\":{\"S\":\"x\"}");
-    put_item(&table, getenv(*state), "b", ",\"guid\":{\"S\":\"x\"},\"owner\":{\"S\":\"me\"}");
+    put_item(&table, getenv(*state), "b",
+             ",\"guid\":{\"S\":\"" LOCK_GUID_BASE64 "\"},\"owner\":{\"S\":\"me\"}");
     size = (size_t)sprintf(body,
                            "{\"TableName\":\"%s\",\"Item\":{\"id\":{\"S\":\"c\"},"
                            "\"owner\":{\"S\":\"",
@@ -164,10 +166,14 @@ TEST_ON_BOTH_EMULATORS(options_must_fit_the_table)
     const ddblock_key number = ddblock_key_number("1");
     const ddblock_key string = ddblock_key_string("a");
     const ddblock_key unused = ddblock_key_string("no lock begins with this");
+    const ddblock_key binary = ddblock_key_binary("a", 1);
     ddblock_error error = {0};
 
     table_open(&table, *state);
     put_item(&table, getenv(*state), "a", "");
+    if (strstr(*state, "DYNALITE") != NULL) { /* ministack rejects such a filter by itself */
+        expect_failure(table.direct, NULL, &binary, DDBLOCK_WRONG_SCHEMA);
+    }
     expect_failure(table.direct, &number, NULL, DDBLOCK_WRONG_SCHEMA);
     expect_failure(table.direct, &string, &string, DDBLOCK_INVALID);
 

@@ -2,6 +2,7 @@
  * error says where to set the option that it needs. */
 #include "base/clock.h"
 #include "support/dynamodb.h"
+#include "support/lock_guid.h"
 #include "support/raw_dynamodb.h"
 
 /* The short form has only the environment. No store is open while it changes. */
@@ -36,7 +37,7 @@ static void put_lock(const struct table *table, const char *variable, const char
 
     snprintf(body, sizeof(body),
              "{\"TableName\":\"%s\",\"Item\":{\"id\":{\"S\":\"a\"},\"owner\":{\"S\":\"other\"},"
-             "\"guid\":{\"B\":\"AAAA\"}%s}}",
+             "\"guid\":{\"B\":\"" LOCK_GUID_BASE64 "\"}%s}}",
              table->name, attributes);
     raw_dynamodb(getenv(variable), "PutItem", body, reply, sizeof(reply));
 }

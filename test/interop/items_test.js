@@ -133,7 +133,8 @@ const STRANGERS = {
         ownerName: { S: "host-1" }, leaseDuration: { S: "20s" }, recordVersionNumber: { S: "17:ab" }
     },
     "it has no guid": { name: { S: "Anna" } },
-    "it has no owner": { name: { S: "Anna" }, guid: { S: "a-17" } }
+    "it has no owner": { name: { S: "Anna" }, guid: { S: "a-17" } },
+    "its guid does not have 64 bytes": { owner: { S: "Anna" }, guid: { S: "7d444840-9dc0-11d1-b245-5ffdce74fad2" } }
 };
 
 async function playStranger(endpoint, defect)

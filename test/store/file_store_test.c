@@ -215,7 +215,8 @@ TEST(odd_rows_are_not_acquired)
         {"x'00', 1, NULL, 0, ''", RECORD_BAD},
         {"x'00', 1, 2147483648, 0, ''", RECORD_BAD},
         {"x'00', 9007199254740991, 1, 0, ''", RECORD_FAIL_OPEN},
-        {"x'00', NULL, NULL, NULL, ''", RECORD_FAIL_CLOSED},
+        {"zeroblob(63), NULL, NULL, NULL, ''", RECORD_BAD},
+        {"zeroblob(64), NULL, NULL, NULL, ''", RECORD_FAIL_CLOSED},
     };
     struct contract *contract = *state;
     struct lock_id *id = contract_id_from(ddblock_key_string("odd"), (ddblock_key){0});

@@ -156,9 +156,14 @@ test("a lock is shown as by the library", async () =>
         .acquireLock("leads for ever");
     assert((await shown("leads for ever")).held);
     await closed.release();
-    await real.put({ TableName: "locks", Item: { id: "no owner", guid: "a-17" } }).promise();
-    assert(!(await client.showLock("no owner")).held);
-    assert(!(await library.showLock("no owner")).held);
+    for (const [guid, owner, held] of [
+        [Buffer.alloc(64), undefined, false], [Buffer.alloc(63), "ann", false], ["a".repeat(64), "ann", false],
+        ["a".repeat(88), "ann", false], [Buffer.alloc(64, 255).toString("base64"), "ann", true]
+    ])
+    {
+        await real.put({ TableName: "locks", Item: { id: "no token", guid, owner } }).promise();
+        assert.deepStrictEqual([(await client.showLock("no token")).held, (await library.showLock("no token")).held], [held, held]);
+    }
     const failing = { get: (_, callback) => callback(boom), put() {}, delete() {} };
     await assert.rejects(open({}, failing).showLock("leader"), boom);
     await client.close();

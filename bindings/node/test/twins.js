@@ -1,7 +1,7 @@
 /* twins.js - runs one case in each way in which the package sends requests, and in each form of an acquisition. */
 "use strict";
 
-const { randomUUID } = require("crypto");
+const { randomBytes, randomUUID } = require("crypto");
 const { promisify } = require("util");
 
 const support = require("./support.js");
@@ -118,7 +118,7 @@ class Way
     /* Gives the lock to somebody else, with the token 5 and a new guid. */
     usurp(id, attributes)
     {
-        const Item = { id, guid: Buffer.from(randomUUID()), owner: "usurper", fencingToken: 5, leaseDurationMs: LEASE_MS, ...attributes };
+        const Item = { id, guid: randomBytes(64), owner: "usurper", fencingToken: 5, leaseDurationMs: LEASE_MS, ...attributes };
 
         return sdk.put({ TableName: this.table.lockTable, Item }).promise();
     }

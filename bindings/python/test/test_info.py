@@ -46,7 +46,8 @@ def test_every_field(locks: Store, table: str) -> None:
 
 def test_the_other_kinds_of_item(locks: Store, table: str) -> None:
     for item, expected in (
-        ({"guid": b"1", "owner": "them"}, ("fail-closed", True, False)),
+        ({"guid": bytes(64), "owner": "them"}, ("fail-closed", True, False)),
+        ({"guid": b"1", "owner": "them"}, ("bad", False, True)),
         ({"name": "Ada"}, ("bad", False, True)),
     ):
         put(table, **item)

@@ -183,10 +183,22 @@ static void name_other_client(const struct dynamodb_table *table, struct bytes i
     }
 }
 
+/* Every version of ddblock writes 64 bytes, as does the npm package (FailClosed in its index.js).
+ * A fork of that package may store them as base64. */
+static bool is_guid_of_a_lock(const struct foreign_guid *guid)
+{
+    uint8_t decoded[GUID_SIZE];
+    size_t size = guid->type == 'B' ? guid->size : 0;
+
+    if (guid->type == 'S') {
+        (void)base64_decode(bytes_from(guid->bytes, guid->size), decoded, sizeof(decoded), &size);
+    }
+    return size == GUID_SIZE;
+}
+
 /* Reads the guid, lease and token, and returns what is wrong with them, or NULL. An item without a
- * fencing token is a fail-closed lock if it has a guid and an owner, and otherwise another
- * program's record. Every version of ddblock writes both, as does the npm package (FailClosed in
- * its index.js). */
+ * fencing token is a fail-closed lock if it has an owner and a lock's guid, and otherwise another
+ * program's record. */
 static const char *read_lock(struct bytes item, struct record *record)
 {
     struct attribute attribute;
@@ -202,6 +214,10 @@ static const char *read_lock(struct bytes item, struct record *record)
     if (!is_open && defect == NULL && !attribute_find(item, "owner", &attribute)) {
         record->kind = RECORD_STRANGER;
         return "it has no owner, so it is another program's record";
+    }
+    if (!is_open && defect == NULL && !is_guid_of_a_lock(&record->guid)) {
+        record->kind = RECORD_STRANGER;
+        return "its guid does not have 64 bytes, so it is another program's record";
     }
     if (is_open && defect == NULL) {
         defect = read_lease(item, record);

@@ -86,6 +86,8 @@ static struct record decode(sqlite3_stmt *row)
     if (sqlite3_column_type(row, COLUMN_TOKEN) != SQLITE_NULL ||
         sqlite3_column_type(row, COLUMN_LEASE) != SQLITE_NULL) {
         defect = decode_fail_open(row, &record);
+    } else if (guid.size != GUID_SIZE) {
+        defect = "it has no fencing_token, and its guid does not have 64 bytes";
     }
     if (defect != NULL) {
         return record_bad(defect);

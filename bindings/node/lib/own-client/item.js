@@ -11,9 +11,16 @@ const PAUSE_PREFIX = "ddblock-pause:";
 /* A guid may end with this tag and the time of the acquisition (docs/protocol.md). */
 const STAMP = { tag: "held-since", tagAt: 48, timeAt: 58, end: 64 };
 
+/** Lock clients write 64 bytes, which a fork of the npm package may store as base64.
+ * @type {(guid: unknown) => boolean} */
+function isGuidOfALock(guid)
+{
+    return typeof guid === "string" ? /^[A-Za-z0-9+/]{85}[AQgw]==$/.test(guid) : isUint8Array(guid) && guid.length === 64;
+}
+
 function isHeld({ guid, owner, fencingToken, leaseDurationMs })
 {
-    const isLock = guid !== undefined && (fencingToken !== undefined || owner !== undefined);
+    const isLock = fencingToken !== undefined ? guid !== undefined : owner !== undefined && isGuidOfALock(guid);
 
     return isLock && !(leaseDurationMs <= requests.RELEASED_LEASE_MS);
 }

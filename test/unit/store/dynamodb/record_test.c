@@ -1,4 +1,5 @@
 /* record_test.c - items as anybody may have left them in the table. */
+#include "support/lock_guid.h"
 #include "support/testing.h"
 
 #include "store/dynamodb/record.h"
@@ -9,7 +10,7 @@
 #define ID    "'id':{'S':'a'}"
 #define TOKEN "'fencingToken':{'N':'7'}"
 #define LEASE "'leaseDurationMs':{'N':'10000'}"
-#define GUID  "'guid':{'B':'AQID'}"
+#define GUID  "'guid':{'B':'" LOCK_GUID_BASE64 "'}"
 #define OWNER "'owner':{'S':'me'}"
 #define TIME  "'lockAcquiredTimeUnixMs':{'N':'1700000000000'}"
 
@@ -51,7 +52,7 @@ TEST(a_whole_item_is_read)
     assert_int_equal(record.acquired_time_unix_ms, 1700000000000);
     assert_string_equal(record.owner, "me");
     assert_int_equal(record.guid.type, 'B');
-    assert_int_equal(record.guid.size, 3);
+    assert_int_equal(record.guid.size, 64);
     assert_memory_equal(record.guid.bytes, "\1\2\3", 3);
     assert_null(record.defect);
 }
@@ -76,6 +77,7 @@ TEST(an_item_without_a_token_is_fail_closed)
         "{" ID "," GUID "," OWNER "," LEASE "}",
         "{" ID "," GUID "," OWNER ",'leaseDurationMs':{'N':'0'}}",
         "{" ID "," GUID ",'owner':{'N':'1'}}",
+        "{" ID ",'guid':{'S':'" LOCK_GUID_BASE64 "'}," OWNER "}",
     };
 
     for (size_t i = 0; i < ARRAY_SIZE(items); i++) {
@@ -111,6 +113,30 @@ TEST(an_item_without_a_guid_or_an_owner_is_no_lock)
         assert_int_equal(record.kind, RECORD_STRANGER);
         assert_contains(record.defect, strangers[i].defect);
         assert_string_equal(record.owner, strangers[i].owner);
+    }
+}
+
+TEST(an_item_without_a_token_needs_a_guid_of_64_bytes)
+{
+    static const struct {
+        char type;
+        int digits;
+        const char *padding;
+    } guids[] = {
+        {'B', 84, ""},   /* 63 bytes */
+        {'B', 86, "A="}, /* 65 bytes */
+        {'S', 36, ""},   /* as long as a UUID */
+        {'S', 64, ""},   /* as long as a SHA-256 in hexadecimal */
+        {'S', 88, ""},   /* the base64 of 66 bytes */
+        {'N', 64, ""},
+    };
+    char item[500];
+
+    for (size_t i = 0; i < ARRAY_SIZE(guids); i++) {
+        (void)snprintf(item, sizeof(item), "{%s,'guid':{'%c':'%0*d%s'}}", OWNER, guids[i].type,
+                       guids[i].digits, 0, guids[i].padding);
+        assert_int_equal(record_from(item).kind, RECORD_STRANGER);
+        assert_contains(record_from(item).defect, "64 bytes");
     }
 }
 
@@ -181,7 +207,7 @@ TEST(malformed_locks_are_bad)
         "{}",
         "{'N':'1','S':'1'}",
     };
-    char item[200];
+    char item[500];
 
     for (size_t i = 0; i < ARRAY_SIZE(numbers); i++) {
         (void)snprintf(item, sizeof(item), "{%s,%s,'fencingToken':%s}", LEASE, GUID, numbers[i]);
@@ -216,7 +242,7 @@ TEST(endless_attributes_are_bad)
 
 TEST(a_guid_has_at_most_128_bytes)
 {
-    char item[400];
+    char item[500];
 
     (void)snprintf(item, sizeof(item), "{%s,%s,'guid':{'S':'%0128d'}}", TOKEN, LEASE, 0);
     assert_int_equal(record_from(item).guid.size, 128);
@@ -232,7 +258,7 @@ TEST(a_guid_has_at_most_128_bytes)
 TEST(what_is_for_people_never_makes_it_bad)
 {
     static const char *const times[] = {"{'S':'1'}", "{'N':'-1'}", "{'N':'1.5'}", "{'N':'1E+30'}"};
-    char item[400];
+    char item[500];
     struct record record;
 
     for (size_t i = 0; i < ARRAY_SIZE(times); i++) {

@@ -1,4 +1,5 @@
 /* store_answers_test.c - what the DynamoDB store makes of each answer. */
+#include "support/lock_guid.h"
 #include "support/testing.h"
 
 #include "base/status.h"
@@ -101,7 +102,8 @@ TEST(reads_that_were_answered)
     static const struct row rows[] = {
         {REQUEST_READ, 200, "{}", OUTCOME_FOUND, 0, RECORD_ABSENT, 0, NULL},
         {REQUEST_READ, 200, "{\"Item\":" ITEM "}", OUTCOME_FOUND, 0, RECORD_FAIL_OPEN, 0, NULL},
-        {REQUEST_READ_LATEST, 200, "{\"Item\":{\"owner\":{\"S\":\"a\"},\"guid\":{\"B\":\"AQID\"}}}",
+        {REQUEST_READ_LATEST, 200,
+         "{\"Item\":{\"owner\":{\"S\":\"a\"},\"guid\":{\"B\":\"" LOCK_GUID_BASE64 "\"}}}",
          OUTCOME_FOUND, 0, RECORD_FAIL_CLOSED, 0, NULL},
         {REQUEST_READ_LATEST, 200, "{\"Item\":{\"fencingToken\":{\"N\":\"x\"}}}", OUTCOME_FOUND, 0,
          RECORD_BAD, 0, NULL},
@@ -118,7 +120,7 @@ TEST(refusals)
          OUTCOME_REFUSED, 0, RECORD_FAIL_OPEN, 0, NULL},
         {REQUEST_ACQUIRE_CLOSED, 400,
          "{\"__type\":\"" REFUSAL
-         "\",\"Item\":{\"owner\":{\"S\":\"a\"},\"guid\":{\"B\":\"AQID\"}}}",
+         "\",\"Item\":{\"owner\":{\"S\":\"a\"},\"guid\":{\"B\":\"" LOCK_GUID_BASE64 "\"}}}",
          OUTCOME_REFUSED, 0, RECORD_FAIL_CLOSED, 0, NULL},
         {REQUEST_RENEW, 400, FAULT(REFUSAL, "no"), OUTCOME_REFUSED, 0, RECORD_UNKNOWN, 0, NULL},
         /* Not to be taken for a refusal. */
