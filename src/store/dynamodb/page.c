@@ -66,7 +66,7 @@ static void add_names(struct dynamodb_body *body, const struct dynamodb_table *t
  * finishes but before the results are returned" (DynamoDB guide, "Scanning tables").
  *
  * Every item has the table's keys, so the filter lets other items through only if the options
- * misname a key. read_items then reports that, as it does without a filter. */
+ * misname a key, or if the prefix has another type than the key. read_items then reports that. */
 static void add_choice(struct dynamodb_body *body, const struct dynamodb_table *table,
                        const struct page *page)
 {
@@ -78,9 +78,12 @@ static void add_choice(struct dynamodb_body *body, const struct dynamodb_table *
                                           : "#pk = :pk");
         dynamodb_body_value(body, ":pk", (char)page->partition.type, page->partition.value);
     } else if (has_prefix) {
+        char type = (char)page->prefix.type;
+
         dynamodb_body_constant(
-            body, "FilterExpression", "begins_with(#pk, :prefix) OR attribute_not_exists(#pk)",
+            body, "FilterExpression", "begins_with(#pk, :prefix) OR NOT attribute_type(#pk, :type)",
             dynamodb_table_has_sort_key(table) ? " OR attribute_not_exists(#sk)" : "");
+        dynamodb_body_value(body, ":type", 'S', bytes_from(&type, 1));
     }
     if (has_prefix) {
         dynamodb_body_value(body, ":prefix", (char)page->prefix.type, page->prefix.value);
@@ -206,6 +209,13 @@ static ddblock_status read_items(const struct dynamodb_table *table, struct byte
         }
         if (!read_id(table, item, &memory, &id)) {
             return refuse_keys(table, error);
+        }
+        if (page->partition.type == DDBLOCK_KEY_NONE && page->prefix.type != DDBLOCK_KEY_NONE &&
+            page->prefix.type != id.partition.type) {
+            return status_set(error, DDBLOCK_WRONG_SCHEMA,
+                              "the partition key of table \"%s\" has the type %c, but the prefix "
+                              "has the type %c",
+                              table->name, (char)id.partition.type, (char)page->prefix.type);
         }
         dynamodb_record_read(table, item, &record);
         dynamodb_record_data(item, &record, &data);

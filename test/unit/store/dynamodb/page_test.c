@@ -90,9 +90,10 @@ TEST_WITH(a_scan, set_up, tear_down)
     f->page.prefix = key_from('S', "jobs/");
     expect_body(f, "{'TableName':'locks','Limit':2,'ConsistentRead':false,"
                    "'ProjectionExpression':'#pk, " LOCK_ATTRIBUTES "',"
-                   "'FilterExpression':'begins_with(#pk, :prefix) OR attribute_not_exists(#pk)',"
+                   "'FilterExpression':'begins_with(#pk, :prefix) OR "
+                   "NOT attribute_type(#pk, :type)',"
                    "'ExpressionAttributeNames':{'#pk':'id'," LOCK_NAMES "},"
-                   "'ExpressionAttributeValues':{':prefix':{'S':'jobs/'}}}");
+                   "'ExpressionAttributeValues':{':type':{'S':'S'},':prefix':{'S':'jobs/'}}}");
 }
 
 TEST_WITH(a_key_is_not_asked_for_twice, set_up, tear_down)
