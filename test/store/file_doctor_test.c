@@ -96,39 +96,12 @@ TEST_WITH(another_machines_file_system, set_up, temp_dir_tear_down)
     assert_contains(error.message, "is on NFS");
 }
 
-static void note(void *user, ddblock_log_level level, const char *message)
-{
-    if (level == DDBLOCK_LOG_WARNING && strstr(message, "is on NFS") != NULL) {
-        (*(int *)user)++;
-    }
-}
-
-/* Files of earlier versions continue to work, with a warning: jobs of one machine have relied on
- * them. */
-TEST_WITH(no_new_lock_files_on_another_machines_file_system, set_up, temp_dir_tear_down)
+TEST_WITH(a_link_to_nothing, set_up, temp_dir_tear_down)
 {
     struct temp_dir *dir = *state;
-    int warnings = 0;
-    ddblock_store *store = NULL;
-    ddblock_file_options options;
 
-    ddblock_file_options_init(&options);
-    options.path = dir->file;
-    options.log = note;
-    options.log_user = &warnings;
-    file_system = 0x6969;
-    assert_int_equal(ddblock_store_open_file(&options, &store, NULL), DDBLOCK_INVALID);
-    file_system = 0x65735546; /* FUSE, as some containers have it for local directories */
-    assert_int_equal(ddblock_store_open_file(&options, &store, NULL), DDBLOCK_OK);
-    ddblock_store_close(store);
-    file_system = 0;
-    assert_int_equal(ddblock_store_open_file(&options, &store, NULL), DDBLOCK_OK);
-    ddblock_store_close(store);
-    assert_int_equal(warnings, 0);
-    file_system = 0x6969;
-    assert_int_equal(ddblock_store_open_file(&options, &store, NULL), DDBLOCK_OK);
-    ddblock_store_close(store);
-    assert_int_equal(warnings, 1);
+    assert_int_equal(symlink("nothing", dir->file), 0);
+    expect(dir->file, DDBLOCK_INVALID, WORDS("bad file: ", "a symbolic link to nothing"));
 }
 
 TEST_WITH(a_file_with_two_names, set_up, temp_dir_tear_down)

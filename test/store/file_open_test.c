@@ -11,7 +11,6 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "store/fake_statfs.h"
 #include "store/open.h"
 #include "support/child.h"
 #include "support/temp_dir.h"
@@ -376,15 +375,4 @@ TEST_WITH(a_file_that_is_mounted_by_itself_is_refused, temp_dir_set_up, temp_dir
         skip(); /* not allowed to mount */
     }
     assert_int_equal(status, 0);
-}
-
-TEST_WITH(a_file_system_of_other_machines_is_refused, temp_dir_set_up, temp_dir_tear_down)
-{
-    struct temp_dir *dir = *state;
-
-    file_system = 0x6969;
-    expect_refused(dir->file, DDBLOCK_INVALID, "is on NFS");
-    assert_int_not_equal(access(dir->file, F_OK), 0);
-    file_system = 0;
-    expect_opens(dir->file);
 }

@@ -25,9 +25,8 @@ static const char *const PARTS[] = {"", "-wal", "-shm", "-life"};
 #define USE_LOCAL  "use a local file system, or a table"
 #define USE_VOLUME "use a named volume, or a table"
 
-/* The numbers are the file system types of statfs(2). Where the last field (refuses_new_files) is
- * false, new lock files are still allowed, because programs on a single machine have kept lock
- * files there since our first version. */
+/* The numbers are the file system types of statfs(2). 9P and FUSE only get a warning, because some
+ * sandboxes and containers have nothing else. */
 static const struct file_system UNRELIABLE[] = {
     {"NFS", USE_LOCAL, 0x6969, true},
     {"CIFS", USE_LOCAL, 0xFF534D42, true},
@@ -38,12 +37,12 @@ static const struct file_system UNRELIABLE[] = {
     /* The file system "fakeowner". Locks fail even within one container:
      * https://github.com/docker/for-mac/issues/7004 */
     {"a bind mount of Docker Desktop", USE_VOLUME, 0x6A656A63, true},
-    {"AFS", USE_LOCAL, 0x6B414653, false}, /* the kernel's own client */
-    {"Lustre", USE_LOCAL, 0x0BD00BD0, false},
-    {"GPFS", USE_LOCAL, 0x47504653, false},
-    {"GFS2", USE_LOCAL, 0x01161970, false},
-    {"OCFS2", USE_LOCAL, 0x7461636F, false},
-    {"BeeGFS", USE_LOCAL, 0x19830326, false},
+    {"AFS", USE_LOCAL, 0x6B414653, true}, /* the kernel's own client */
+    {"Lustre", USE_LOCAL, 0x0BD00BD0, true},
+    {"GPFS", USE_LOCAL, 0x47504653, true},
+    {"GFS2", USE_LOCAL, 0x01161970, true},
+    {"OCFS2", USE_LOCAL, 0x7461636F, true},
+    {"BeeGFS", USE_LOCAL, 0x19830326, true},
     {"9P (gVisor, WSL or a virtual machine)", USE_LOCAL, 0x01021997, false},
     {"FUSE", USE_LOCAL, 0x65735546, false},
 };
@@ -194,7 +193,7 @@ ddblock_status file_path_prepare(const char *path, ddblock_error *error)
     }
     text_escape(shown, sizeof(shown), bytes_from_string(path));
     unreliable = file_path_unreliable(path);
-    if (unreliable != NULL && unreliable->refuses_new_files &&
+    if (unreliable != NULL && unreliable->is_refused &&
         (stat(path, &status) != 0 || status.st_size == 0)) {
         return status_set(error, DDBLOCK_INVALID,
                           "\"%s\" is on %s, where SQLite's locks are not reliable: %s", shown,

@@ -18,7 +18,7 @@ struct file_system {
     const char *name;
     const char *advice; /* what to use instead */
     uint32_t type;
-    bool refuses_new_files; /* no lock file is created here; existing ones get a warning */
+    bool is_refused; /* no lock file is created here, and no lock acquired; false: only a warning */
 };
 
 /* Returns the path's file system if it is an unreliable one. Returns NULL if it is not, or cannot
@@ -33,7 +33,7 @@ ddblock_status file_path_check(const char *path, ddblock_error *error);
 ddblock_status file_path_failed(const char *path, int problem, ddblock_error *error);
 
 /* Creates the file, with mode 0600, if it does not exist, and checks that it is a regular file or a
- * symbolic link to one, and that kernel locks are reliable on its file system.
+ * symbolic link to one. A file that is still empty must not be on a refused file system.
  *
  * Returns DDBLOCK_INVALID, DDBLOCK_DENIED, DDBLOCK_UNAVAILABLE or DDBLOCK_NO_MEMORY. */
 ddblock_status file_path_prepare(const char *path, ddblock_error *error);

@@ -294,6 +294,7 @@ ddblock_status backend_file_open(const ddblock_file_options *options, struct bac
                                  ddblock_error *error)
 {
     struct file_backend *file = NULL;
+    const struct file_system *unreliable;
     const char *path;
     ddblock_status status;
 
@@ -311,8 +312,8 @@ ddblock_status backend_file_open(const ddblock_file_options *options, struct bac
         goto out;
     }
     path = file->database->path;
-    file->life =
-        file_life_open(path, (ddblock_life)options->life, file_path_unreliable(path) == NULL);
+    unreliable = file_path_unreliable(path);
+    file->life = file_life_open(path, (ddblock_life)options->life, unreliable == NULL);
     if (file->life == NULL) {
         status = status_set(error, DDBLOCK_NO_MEMORY, "no memory for a store");
         goto out;
@@ -323,6 +324,13 @@ ddblock_status backend_file_open(const ddblock_file_options *options, struct bac
         goto out;
     }
     text_escape(file->path, sizeof(file->path), bytes_from_string(options->path));
+    if (unreliable != NULL && unreliable->is_refused) {
+        (void)status_set(&file->refusal, DDBLOCK_WRONG_SCHEMA,
+                         "\"%s\" is on %s, where two processes could hold a lock at once: %s. To "
+                         "keep the file's tokens, stop its users, and move it with its -wal",
+                         file->path, unreliable->name, unreliable->advice);
+        file->backend.no_acquire = file->refusal.message;
+    }
     if (options->life == DDBLOCK_LIFE_COMMAND) {
         file_life_offer_fd(file->life);
     }

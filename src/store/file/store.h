@@ -17,6 +17,7 @@ struct file_backend {
     struct file_life *life;
     struct file_waiters waiters;
     char path[PATH_SHOWN_SIZE]; /* escaped, for messages */
+    ddblock_error refusal;      /* its message is backend.no_acquire, if that is set */
     struct submission pending[REPLY_QUEUE_CAPACITY];
     size_t pending_count;
     /* The replies to the open transaction's writes. */
