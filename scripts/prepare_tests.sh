@@ -64,22 +64,14 @@ install_static_libraries() (
     done
 )
 
-# prepare_last_release TEST…: installs what these suites need beyond the quick tests.
-# shellcheck disable=SC2046
+# prepare_last_release TEST…: all of these tests are long, but only some need the packages of the long tests.
 prepare_last_release() {
     local test
     for test; do
         case ${test#last_release_} in
-        cli_lost) has_command sudo || install_packages sudo ;;
-        cli_run_wrappers) install_packages $(missing_for_wrappers) ;;
-        cli_run_servers)
-            install_packages $(missing_for_servers)
-            step 'Unpacking nginx' unpack_nginx
-            ;;
-        node_hosts | node_orms | node_sdks) install_npm_packages "bindings/node/test/${test##*_}" ;;
-        python_frameworks_*)
-            install_python_packages frameworks
-            [[ $test != *_mod_wsgi ]] || step 'Unpacking Apache' unpack_apache
+        *_frameworks_* | *_orms | docs_celery | docs_programs | interop_* | recipes_*)
+            install_for_long_tests
+            return
             ;;
         esac
     done

@@ -6,17 +6,32 @@ load ../support/common
 
 setup() {
     cd "$BATS_TEST_TMPDIR"
-    mkdir -p docs test/{cli,last_release,support} bindings/{node,python}/test build/{cli,bindings/{node,python}}
+    mkdir -p docs examples include man templates test/{docs,last_release,support} bindings/{node,python}/test \
+        build/release/{cli,src,bindings/{node,python}}
     ln -s "$ROOT/build/venv" build/
-    cp "$ROOT/test/last_release/suite.py" test/last_release/
+    cp -r "$ROOT"/test/last_release/{suite.py,examples} test/last_release/
     cp "$ROOT"/test/support/{environment,run_suite}.sh test/support/
-    touch {docs,bindings/python}/README.md pyproject.toml test/last_release/may_fail
+    touch {.,docs,man,templates,bindings/python}/README.md pyproject.toml test/last_release/may_fail
+    printf '%s\n' '## [1] - today' '### Upgrade notes' '- It is 1 from now on.' >CHANGELOG.md
+    write_suites
+    echo 'the old page' >docs/README.md
     echo 'NUMBER = 1' >bindings/python/ddblock.py
-    echo 'NUMBER = 2' >build/bindings/python/ddblock.py
-    echo 'module.exports = 2' >build/bindings/node/index.js
-    echo 2 >build/cli/ddblock
-    printf '@test "%s" {\n%s\n}\n' test_changed 'grep 1 "$DDBLOCK"' test_same '[ ! -e bindings/python/ddblock.py ]' \
-        test_skipped skip >test/cli/a.bats
+    echo '#define NUMBER 1' >include/number.h
+    git init -q
+    commit
+    write_new_version
+}
+
+write_suites() {
+    cat >test/last_release/suites.toml <<'END'
+tool = { file = "test/docs/a.bats" }
+some = { file = "test/docs/a.bats", cases = ["same", "skipped"] }
+node = { file = "bindings/node/test/a.test.js" }
+python = { file = "bindings/python/test/test_a.py" }
+example = { file = "test/docs/example.bats", examples = ["number"] }
+END
+    printf '@test "%s" {\n%s\n}\n' test_changed 'grep 1 "$DDBLOCK"' \
+        test_same '[ ! -e bindings/python/ddblock.py ] && grep old docs/README.md' test_skipped skip >test/docs/a.bats
     cat >bindings/node/test/a.test.js <<'END'
 const test = require("node:test");
 test("outer", t => t.test("test_changed", () => require("assert").equal(require(process.env.DDBLOCK_NODE_PACKAGE), 1)));
@@ -24,24 +39,38 @@ test("test_same", () => process.env.CRASH && process.kill(process.pid, "SIGKILL"
 END
     printf '%s\n' 'import ddblock' 'def test_changed(): assert ddblock.NUMBER == 1' 'def test_same(): pass' \
         >bindings/python/test/test_a.py
-    git init -q
-    commit
+    printf '%s\n' 'add_executable(example_number number.c)' 'target_link_libraries(example_number ddblock_static)' \
+        >examples/CMakeLists.txt
+    printf '%s\n' '#include <number.h>' 'int main(void) { return NUMBER; }' >examples/number.c
+    printf '@test "%s" {\n%s\n}\n' 'its status' 'run "$EXAMPLE"; [ "$status" -eq 2 ]' >test/docs/example.bats
 }
 
+write_new_version() {
+    echo 'the new page' >docs/README.md
+    echo 'the new example' >examples/number.c
+    echo '#define NUMBER 2' >include/number.h
+    echo 'NUMBER = 2' >build/release/bindings/python/ddblock.py
+    echo 'module.exports = 2' >build/release/bindings/node/index.js
+    echo 2 >build/release/cli/ddblock
+    ar rc build/release/src/libddblock.a
+    sed -i '1i ## [2] - Unreleased\n### Upgrade notes\n#### All\n- The number is\n  2 now.\n### Added\n- There is a page.' CHANGELOG.md
+}
+
+# commit [PATH…]
 commit() {
-    git add docs test bindings pyproject.toml
+    git add -- "${@:-.}" ':!build'
     git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm release
 }
 
 # suite NAME [VARIABLE=VALUE…]: without what the outer bats has put into the environment.
 suite() {
     env -i PATH="${PATH//"$BATS_LIBEXEC:"/}" TMPDIR="$PWD" CRASH="${CRASH-}" "${@:2}" \
-        python3 test/last_release/suite.py HEAD build "$1" 3>&-
+        python3 test/last_release/suite.py HEAD build/release "$1" 3>&-
 }
 
-# list SUITE CASE [REASON]
+# list SUITE CASE [WORDS]
 list() {
-    printf '%s: %s\n    %s: it is 2 now\n' "$1" "$2" "${3:-corrected result}" >>test/last_release/may_fail
+    printf '%s: %s\n    upgrade note: %s\n' "$1" "$2" "${3:-number is 2 now}" >>test/last_release/may_fail
 }
 
 only_listed_cases_fail() {
@@ -55,54 +84,76 @@ only_listed_cases_fail() {
 }
 
 @test "the tool: exactly the listed cases must fail, unless they are skipped" {
-    list cli_a test_skipped
-    only_listed_cases_fail cli_a
+    list tool test_skipped
+    only_listed_cases_fail tool
 }
 
 @test "Node.js: exactly the listed cases must fail" {
-    only_listed_cases_fail node_a
+    only_listed_cases_fail node
 }
 
 @test "Python: exactly the listed cases must fail" {
     [ -e build/venv/test/installed.txt ] || skip "scripts/test has not installed pytest"
-    only_listed_cases_fail python_a
+    only_listed_cases_fail python
+}
+
+@test "the old examples are compiled against the new headers" {
+    run -0 suite example
+    echo '#define RENAMED 2' >include/number.h
+    run -1 suite example
+    [[ $output == *"Failed, and is not in "*"example: the examples compile"* ]]
+}
+
+@test "a suite runs only its cases, and fails if a word selects none" {
+    run -0 suite some
+    [[ $output == *test_same*test_skipped* ]]
+    sed -i 's/"skipped"/"misspelt"/' test/last_release/suites.toml
+    run -1 suite some
 }
 
 @test "DDBLOCK_TEST_CASE selects cases, and a listed one that it leaves out need not fail" {
-    list cli_a test_changed
-    run -0 suite cli_a DDBLOCK_TEST_CASE=same
+    list tool test_changed
+    run -0 suite tool DDBLOCK_TEST_CASE=same
     [[ $output == *'1..1'* ]]
-    run -1 suite cli_a DDBLOCK_TEST_CASE=misspelt
 }
 
 @test "a suite has neither the developer's settings nor their home" {
     printf '@test "a" {\n%s\n}\n' '[[ -z $DDBLOCK_FILE$AWS_CONFIG_FILE && -d $HOME && $AWS_EC2_METADATA_DISABLED == true ]]' \
-        >test/cli/a.bats
-    commit
-    run -0 suite cli_a DDBLOCK_FILE=theirs AWS_CONFIG_FILE=theirs HOME="$PWD/theirs"
+        >test/docs/a.bats
+    commit test/docs
+    run -0 suite tool DDBLOCK_FILE=theirs AWS_CONFIG_FILE=theirs HOME="$PWD/theirs"
 }
 
 @test "a listed failure does not hide a crash" {
-    list node_a test_changed
-    CRASH=1 run -1 suite node_a
+    list node test_changed
+    CRASH=1 run -1 suite node
     [[ $output == *"did not run to its end"* ]]
 }
 
 @test "a suite whose cases are all skipped does not count as passed" {
-    printf '@test "a" {\n%s\n}\n' skip >test/cli/a.bats
-    commit
-    run -77 suite cli_a
+    run -77 suite tool DDBLOCK_TEST_CASE=skipped
 }
 
-@test "an entry needs one of the four reasons" {
-    list cli_a test_changed 'new behaviour'
-    run -1 suite cli_a
-    [[ $output == *"needs a known suite, a case and a reason"* ]]
+@test "an entry must quote an upgrade note that is newer than the release" {
+    local words
+    for words in 'It is 3 now' 'It is 1 from now on' 'There is a page' 'number is'; do
+        : >test/last_release/may_fail
+        list tool test_changed "$words"
+        run -1 suite tool
+        [[ $output == *may_fail:*note*"upgrade note: $words" ]]
+    done
 }
 
 @test "without git history, it says that it was skipped" {
     rm -rf .git
     git init -q
-    run -77 suite cli_a
+    run -77 suite tool
     [[ $output == *"SKIPPED the last release's tests: no git history"* ]]
+}
+
+@test "the project's own entries have their upgrade notes" {
+    cd "$ROOT"
+    run python3 test/last_release/suite.py "$(. scripts/lib.sh && last_release)"
+    [ "$status" -ne 77 ] || skip 'there is no git history'
+    [ "$status" -eq 0 ]
 }

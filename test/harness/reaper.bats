@@ -33,11 +33,6 @@ reaper() {
     [ ! -e "/proc/$(<left)" ]
 }
 
-@test "an old suite that is known to leave a process keeps its status, and the process is ended" {
-    DDBLOCK_TEST_MAY_LEAVE=1 run -0 reaper 'sleep 987 & echo $! >left'
-    [ ! -e "/proc/$(<left)" ]
-}
-
 @test "without a subreaper, as under QEMU, a test runs with a warning and keeps its status" {
     echo 'int prctl(int option, ...) { return -1; }' >refuse.c
     cc -D_GNU_SOURCE "$ROOT/test/harness/reaper.c" refuse.c -o emulated

@@ -1,0 +1,11 @@
+# Compiles the last release's examples against this version. ../suite.py sets the three variables.
+cmake_minimum_required(VERSION 3.22)
+project(last_release_examples C CXX)
+set(CMAKE_C_STANDARD 17)
+set(CMAKE_CXX_STANDARD 17)
+find_package(PkgConfig REQUIRED)
+
+add_library(ddblock_static INTERFACE)
+target_include_directories(ddblock_static INTERFACE ${INCLUDE})
+target_link_libraries(ddblock_static INTERFACE ${LIBRARY} sqlite3 -pthread)
+add_subdirectory(${EXAMPLES} examples)
