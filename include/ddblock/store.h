@@ -155,11 +155,12 @@ static inline void ddblock_file_options_init(ddblock_file_options *options)
 }
 
 /* Opens a file as a store. It must be on a local file system, since SQLite's locks do not work over
- * NFS (https://www.sqlite.org/wal.html). It must have a single name: create no hard links, and
- * mount its directory into containers, not the file. Do not move, replace or delete it while it is
- * open: its locks would be lost (DDBLOCK_NO_TABLE) and could be given to others. Do not open it or
- * PATH-shm yourself meanwhile: closing either drops the kernel locks that protect a write in
- * progress. See docs/lock-files.md.
+ * NFS (https://www.sqlite.org/wal.html). An existing file on a network or cluster file system still
+ * opens, but acquisitions fail with DDBLOCK_WRONG_SCHEMA. The file must have a single name: create
+ * no hard links, and mount its directory into containers, not the file. Do not move, replace or
+ * delete it while it is open: its locks would be lost (DDBLOCK_NO_TABLE) and could be given to
+ * others. Do not open it or PATH-shm yourself meanwhile: closing either drops the kernel locks that
+ * protect a write in progress. See docs/lock-files.md.
  *
  * Returns DDBLOCK_OK; DDBLOCK_INVALID (no path, not a lock file, a file system on which locks do
  * not work, an SQLite older than 3.37, or a build with -DDDBLOCK_LOCK_FILES=OFF), DDBLOCK_DENIED,
