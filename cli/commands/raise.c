@@ -63,11 +63,6 @@ static ddblock_status complete(void *user, struct location *location, struct opt
 {
     struct raise *raise = user;
 
-    /* Such an option has taken a LOCK as its value. If no LOCK is left, all locks would be raised,
-     * which cannot be undone. */
-    if (options->value_missing) {
-        return usage_error(error, "--%s: this option needs a value", options->last->name);
-    }
     if (raise->above == 0) {
         return usage_error(error, "above which number? Give --above N");
     }

@@ -202,8 +202,9 @@ void options_bring_forward(struct options *options)
             line.argv[front] = moved;
         }
     }
-    /* A last option that lacked its value now precedes the arguments, and will take the first of
-     * them. That is allowed, since people write "list web --prefix". Any other wrong option fails
-     * again when the line is parsed, so no command sees this flag for it. */
-    options->value_missing = step == LINE_WRONG;
+    /* The line ends at an invalid option, which the parser then rejects. Otherwise a last option
+     * that lacks its value would take the first of the arguments that it was moved before. */
+    if (step == LINE_WRONG) {
+        options->argc = front;
+    }
 }

@@ -18,8 +18,8 @@ void option_consider(struct suggestion *suggestion, const struct option_list *li
 enum line_step options_take_from_line(struct options *options, const char **ret_value,
                                       ddblock_error *error);
 
-/* Moves the options before the other arguments, as GNU's getopt(3) does. Stops after moving an
- * invalid option. */
+/* Moves the options before the other arguments, as GNU's getopt(3) does. After moving an invalid
+ * option, it drops the rest of the line. */
 void options_bring_forward(struct options *options);
 
 #endif

@@ -25,7 +25,6 @@ struct options {
     bool dashes;         /* "--" ended the options */
     bool help;           /* --help was given: show it, and ignore everything else */
     bool brief;          /* the help was requested with -h */
-    bool value_missing;  /* the last option had no value, and took the first argument instead */
 
     enum options_source source; /* the source of the option that was parsed last */
     const struct option *last;  /* the option that was parsed last */

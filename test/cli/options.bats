@@ -105,18 +105,15 @@ setup() {
     [ "$output" = "--table x" ]
 }
 
-@test "a last option without its value takes the first argument, as in list web --prefix" {
-    local command
+@test "a last option without its value is refused, and does not take an argument" {
+    local line
     : >"$DDBLOCK_CONFIG"
     ddblock run --slot 1 web1 -- true
-    ddblock run --slot 1 other -- true
-    for command in list jobs; do
-        run -0 ddblock "$command" web --prefix
-        [[ $output == *web1* && $output != *other* ]]
+    for line in "list web --prefix" "jobs web1 --failed --prefix" "pause web1 --for 1m --reason" "acquire web1 --owner"; do
+        # shellcheck disable=SC2086 # into words
+        run -64 ddblock $line
+        [ "$output" = "ddblock: ${line##* }: this option needs a value" ]
     done
-    ddblock acquire --fail-closed --hold-file "$BATS_TEST_TMPDIR/hold" "$LOCK"
-    run -0 "$DDBLOCK" release "$BATS_TEST_TMPDIR/hold" --hold-file
-    run -0 ddblock run -n --fail-closed "$LOCK" -- true
 }
 
 @test "options of other tools are answered with ours" {
