@@ -33,13 +33,13 @@ teardown() {
     DDBLOCK_FENCING_TOKEN_12=7 run -1 ddblock run b -- printenv DDBLOCK_FENCING_TOKEN_12
 }
 
-@test "a sort value that is not on the command line gets a warning" {
+@test "a sort value that is not on the command line is not replaced" {
     printf 'sort-key = SK\nsort = LOCK\n' >"$BATS_TEST_TMPDIR/config"
     local -x DDBLOCK_CONFIG=$BATS_TEST_TMPDIR/config
-    run -0 ddblock run --quiet --also a b -- true
-    [[ $output == *'from the configuration, so it takes "b" ("a"), not the lock of "run a"'* ]]
-    DDBLOCK_SORT=x run -0 ddblock run --json-log --also a b -- true
-    [[ ${lines[0]} == '{'*'"warning"'*'from DDBLOCK_SORT'* ]]
+    run -64 ddblock run --quiet --also a b -- echo ran
+    [[ $output == *'from the configuration, and take "b" ("a"), not the lock of "run a"'* && ${#lines[@]} -eq 1 ]]
+    DDBLOCK_SORT=x run -64 ddblock run --json-log --also a b -- true
+    [[ ${lines[0]} == '{'*'"error"'*'from DDBLOCK_SORT'* ]]
     run -0 ddblock run --sort LOCK --also a b -- true
     [[ $output != *--also* ]]
     run -0 ddblock run b -- true
