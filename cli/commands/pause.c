@@ -43,7 +43,9 @@ const struct option pause_option_table[] = {
      .line_only = true},
     {"create", NULL, "pause a lock that has never been used", OPTION_SWITCH(struct pause, create),
      .line_only = true},
-    {"limit", "N", "the lock's limit: pause all its slots",
+    {"limit", "N",
+     "the lock's limit: pause all its slots; required if\n"
+     "it has more than one",
      OPTION_NUMBER(struct pause, limit, 1, DDBLOCK_LIMIT_MAX)},
     {"forget", "DURATION",
      "needed if the lock's users have --forget, so that\n"
@@ -110,6 +112,25 @@ static ddblock_status check_used(const struct pause *pause, ddblock_store *store
     }
     return usage_error(error, "there is no such lock, or it is fail-closed and cannot be paused. "
                               "For a job that has not run yet, give --create");
+}
+
+/* Refuses a lock that has a second slot, in which jobs could start during the pause. There is no
+ * such slot if its name would be too long, or if an IAM policy allows only the lock's own name. */
+static ddblock_status check_single(ddblock_store *store, const struct location *location,
+                                   ddblock_error *error)
+{
+    struct location at;
+    bool found = false;
+    ddblock_status status = pause_find_next_slot(store, location, 1, &at, &found, error);
+
+    if (found) {
+        return usage_error(
+            error,
+            "nothing was paused, because jobs could still start in the slot %s. Give "
+            "the lock's --limit, or --limit 1 if that is another lock",
+            at.shown);
+    }
+    return status == DDBLOCK_INVALID || status == DDBLOCK_DENIED ? DDBLOCK_OK : status;
 }
 
 static ddblock_status open_client(struct pause *pause, ddblock_store *store, ddblock_error *error)
@@ -200,6 +221,7 @@ static int report(const struct pause *pause)
 static int pause_lock(void *user, const struct location *location, ddblock_store **store)
 {
     struct pause *pause = user;
+    bool has_limit = options_source("limit") != OPTIONS_FROM_NOWHERE;
     ddblock_error error = {0};
     int status;
 
@@ -218,14 +240,15 @@ static int pause_lock(void *user, const struct location *location, ddblock_store
         location_of_slot(location, i + 1, &pause->slots[i]);
         pause->pausing.ids[i] = location_id(&pause->slots[i]);
     }
-    if ((!pause->create && check_used(pause, *store, &error) != DDBLOCK_OK) ||
+    if ((!has_limit && check_single(*store, location, &error) != DDBLOCK_OK) ||
+        (!pause->create && check_used(pause, *store, &error) != DDBLOCK_OK) ||
         open_client(pause, *store, &error) != DDBLOCK_OK) {
         return fail_for(location->shown, &error);
     }
     pausing_run(&pause->pausing);
     ddblock_client_close(pause->pausing.client);
     status = report(pause);
-    if (status == EXIT_DONE) {
+    if (status == EXIT_DONE && has_limit) {
         pause_warn_of_next_slot(*store, location, pause->pausing.count);
     }
     return status;

@@ -82,17 +82,31 @@ ddblock_status pause_show_slot(ddblock_store *store, const struct location *loca
     return ddblock_show(store, &id, ret_info, error);
 }
 
-void pause_warn_of_next_slot(ddblock_store *store, const struct location *location, int64_t limit)
+ddblock_status pause_find_next_slot(ddblock_store *store, const struct location *location,
+                                    int64_t limit, struct location *ret_at, bool *ret_found,
+                                    ddblock_error *error)
 {
     char name[DDBLOCK_SLOT_NAME_SIZE];
     ddblock_id id = location_id(location);
-    struct location at;
-    ddblock_info info = {0};
+    ddblock_info info = {.kind = DDBLOCK_ITEM_ABSENT};
+    ddblock_status status = DDBLOCK_OK;
 
     /* There is no next slot after the highest limit, or if the lock's key cannot have slots. */
-    if (ddblock_id_slot(&id, (uint32_t)limit + 1, name, &id, NULL) == DDBLOCK_OK &&
-        pause_show_slot(store, location, (uint32_t)limit + 1, &at, &info, NULL) == DDBLOCK_OK &&
-        info.kind != DDBLOCK_ITEM_ABSENT) {
+    if (ddblock_id_slot(&id, (uint32_t)limit + 1, name, &id, NULL) == DDBLOCK_OK) {
+        status = pause_show_slot(store, location, (uint32_t)limit + 1, ret_at, &info, error);
+    }
+    if (status == DDBLOCK_OK) {
+        *ret_found = info.kind != DDBLOCK_ITEM_ABSENT;
+    }
+    return status;
+}
+
+void pause_warn_of_next_slot(ddblock_store *store, const struct location *location, int64_t limit)
+{
+    struct location at;
+    bool found = false;
+
+    if (pause_find_next_slot(store, location, limit, &at, &found, NULL) == DDBLOCK_OK && found) {
         say_event(MESSAGE_WARNING,
                   "%s was left alone; if it is a slot of %s, give the lock's --limit", at.shown,
                   location->shown);

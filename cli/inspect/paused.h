@@ -36,6 +36,11 @@ ddblock_status pause_show_slot(ddblock_store *store, const struct location *loca
                                struct location *ret_at, ddblock_info *ret_info,
                                ddblock_error *error);
 
+/* Finds out whether slot number limit + 1 has an item. If it has, *ret_at is its location. */
+ddblock_status pause_find_next_slot(ddblock_store *store, const struct location *location,
+                                    int64_t limit, struct location *ret_at, bool *ret_found,
+                                    ddblock_error *error);
+
 /* Warns if slot number limit + 1 has an item, which suggests that the given limit is too low. */
 void pause_warn_of_next_slot(ddblock_store *store, const struct location *location, int64_t limit);
 

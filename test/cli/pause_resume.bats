@@ -141,6 +141,17 @@ is_listed_as() {
     [ -z "$output" ]
 }
 
+@test "a lock that has a second slot is not paused without --limit" {
+    ddblock run --limit 2 --exclusive "$LOCK" -- true
+    run -64 ddblock pause --for 1h "$LOCK"
+    [[ $output == *'"backup/2"'*--limit* ]]
+    run -64 ddblock pause --for 1h --create "$LOCK"
+    run -0 ddblock run -n "$LOCK" -- true
+    run -0 ddblock pause --for 1h --limit 1 "$LOCK"
+    DDBLOCK_LIMIT=2 run -0 ddblock pause --for 1h "$LOCK"
+    run -75 ddblock run -n --limit 2 "$LOCK" -- true
+}
+
 @test "no slot is said to be left alone if there can be no further one" {
     local line
     for line in "--limit 50 $LOCK" "$(printf 'x%.0s' {1..2048})"; do
