@@ -11,7 +11,8 @@
  *   - The sessions in that list stay in the tree. An orphan in any later session is a daemon, such
  *     as one that the command starts while it handles SIGTERM.
  *   - After SIGHUP, SIGQUIT or ^C, the tree is listed only when the command has ended, because it
- *     may survive them. Orphans that were born after that signal are left out of the list. */
+ *     may survive them. Orphans that were born after that signal are left out of the list.
+ *   - If the command fails without a signal, every orphan in a session of its own is a daemon. */
 #ifndef SUPERVISOR_DAEMONS_H
 #define SUPERVISOR_DAEMONS_H
 
@@ -57,6 +58,9 @@ bool sessions_have(const struct sessions *sessions, pid_t session);
 
 /* True if an orphan with this session and birth belongs to the tree. */
 bool orphan_is_in_tree(const struct daemons *daemons, pid_t session, uint64_t birth);
+
+/* Every orphan was born after this. */
+enum { BIRTH_EARLIEST = 1 };
 
 /* Makes daemons of the orphans that started after this. Of several births, the latest counts. */
 void daemons_spare_after(struct daemons *daemons, uint64_t birth);

@@ -56,6 +56,9 @@ bool shared_obey(struct shared *shared, const struct order *order)
     case ORDER_FREEZE:
         return tree_stop(tree);
     case ORDER_KILL:
+        if (!shared->ended) {
+            shared->killed = true;
+        }
         tree_kill(tree);
         break;
     case ORDER_REMEMBER:
@@ -69,6 +72,9 @@ bool shared_obey(struct shared *shared, const struct order *order)
         break;
     case ORDER_SPARE_SINCE_TERMINAL:
         daemons_spare_after(&tree->daemons, tree->daemons.from_terminal);
+        break;
+    case ORDER_SPARE_ALL:
+        daemons_spare_after(&tree->daemons, BIRTH_EARLIEST);
         break;
     case ORDER_TIME_OUT:
         time_out(shared);

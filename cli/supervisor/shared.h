@@ -22,6 +22,9 @@ struct shared {
     /* The process that is first to carry out ORDER_TIME_OUT writes this. */
     _Atomic struct instant timed_out_at;
 
+    /* The process that carries out ORDER_KILL sets this, unless the command has ended. */
+    atomic_bool killed;
+
     /* The keeper writes these, and then sends ddblock SIGCHLD. */
     _Atomic pid_t command; /* 0: not started yet; negative: -errno */
     atomic_int exec_errno;

@@ -62,15 +62,26 @@ static enum foreground foreground_of(const struct supervisor *supervisor)
     return terminal_is_ours(supervisor->terminal) ? FOREGROUND_DDBLOCK : FOREGROUND_OTHER;
 }
 
+/* Returns the value of rules_event.group_signal. */
+static int group_signal_of(const struct witness *witness)
+{
+    if (witness_last_saw(witness, SIGINT) != 0) {
+        return SIGINT;
+    }
+    if (witness_last_saw(witness, SIGQUIT) != 0) {
+        return SIGQUIT;
+    }
+    witness_await_note(witness, SIGHUP);
+    return witness_recent_hangup(witness->notes) != UINT64_MAX ? SIGHUP : 0;
+}
+
 static void ask_witness(struct supervisor *supervisor)
 {
     struct witness *witness = &supervisor->witness;
     struct rules_event *event = &supervisor->event;
 
     if (event->ended && witness->pid != 0) {
-        event->group_interrupted = witness_last_saw(witness, SIGINT) != 0;
-        supervisor->had_interrupt_key =
-            event->group_interrupted || witness_last_saw(witness, SIGQUIT) != 0;
+        event->group_signal = group_signal_of(witness);
         supervisor->child.shared->tree.daemons.from_terminal =
             witness_last_saw(witness, event->end_signal != 0 ? event->end_signal : SIGINT);
         if (rules_need_sigint_sender(event)) {
@@ -96,6 +107,7 @@ static void observe(struct supervisor *supervisor)
     event->ended = shared->ended;
     event->end_signal = event->ended ? child_end_signal(child) : 0;
     event->status = event->ended ? child_status(child) : 0;
+    event->killed = shared->killed;
     event->ignored = event->ended ? shared->ignored : 0;
     event->gone = event->gone || (event->ended && shared->tree.gone);
     event->group_lives = shared->tree.group != 0;
@@ -116,6 +128,8 @@ static void observe(struct supervisor *supervisor)
     }
     event->can_freeze =
         rules_would_freeze(&supervisor->rules, event) && tree_can_stop(&shared->tree);
+    event->out_of_reach =
+        rules_need_reach(&supervisor->rules, event) && tree_is_out_of_reach(&shared->tree);
 }
 
 /* ------------------------------------------------------------------ remarks */
@@ -184,6 +198,32 @@ static void say_of_lock(const struct supervisor *supervisor, enum remark remark)
     }
 }
 
+/* Prints the remarks about what a failed command has left running. */
+static void say_of_failure(const struct supervisor *supervisor, enum remark remark)
+{
+    const char *shown = supervisor->weakest->shown;
+    char processes[TREE_TEXT_SIZE];
+
+    (void)tree_text(&supervisor->child.shared->tree, processes);
+    if (remark == REMARK_WAITING_AFTER_FAILURE) {
+        say_event(MESSAGE_WARNING,
+                  "the command has failed, and %s is kept until the rest of its job has ended: "
+                  "waiting for %s. SIGTERM or ^C to ddblock releases the lock and leaves them "
+                  "running",
+                  shown, processes);
+    } else if (remark == REMARK_OUT_OF_PATIENCE) {
+        say_event(MESSAGE_WARNING,
+                  "%s: terminating what is still running %ds after the command failed: %s. If a "
+                  "process must outlive the job, start it with \"setsid -f\"",
+                  shown, PATIENCE_MS / 1000, processes);
+    } else {
+        say_event(MESSAGE_WARNING,
+                  "%s: ddblock may not signal what the failed command has left running, and stops "
+                  "waiting for it: %s",
+                  shown, processes);
+    }
+}
+
 static void say_remark(const struct supervisor *supervisor, const struct order *order)
 {
     const char *shown = supervisor->weakest->shown;
@@ -215,6 +255,11 @@ static void say_remark(const struct supervisor *supervisor, const struct order *
             MESSAGE_STOPPING,
             "%s is kept until the job has ended: waiting for %s; another SIGTERM or ^C kills them",
             shown, tree_text(tree, processes));
+        break;
+    case REMARK_WAITING_AFTER_FAILURE:
+    case REMARK_OUT_OF_PATIENCE:
+    case REMARK_OUT_OF_REACH:
+        say_of_failure(supervisor, order->remark);
         break;
     case REMARK_SURVIVORS:
         say_event(MESSAGE_WARNING, "SIGKILL does not end %s: %s is kept for as long as possible",
@@ -310,6 +355,7 @@ static void supervise(struct supervisor *supervisor)
 static struct run_result result_of(const struct supervisor *supervisor)
 {
     int status = child_status(&supervisor->child);
+    int signal = rules_unfinished_by(&supervisor->rules, &supervisor->event);
 
     if (supervisor->child.shared->exec_errno != 0) {
         return (struct run_result){RUN_NOT_STARTED, status};
@@ -317,7 +363,12 @@ static struct run_result result_of(const struct supervisor *supervisor)
     if (supervisor->rules.command_ended) {
         say_event(MESSAGE_ENDED, "the command ended with status %d", status);
     }
-    return rules_result(&supervisor->rules, status);
+    if (signal != 0) {
+        say_event(MESSAGE_WARNING,
+                  "%s: the command exited with 0 after SIG%s, so this run does not count as done",
+                  supervisor->weakest->shown, sigabbrev_np(signal));
+    }
+    return rules_result(&supervisor->rules, &supervisor->event);
 }
 
 struct run_result supervisor_run(struct supervisor *supervisor, struct keeper_options *options,
@@ -362,6 +413,8 @@ struct run_result supervisor_run(struct supervisor *supervisor, struct keeper_op
         events_owe_ctrl_c(event->end_signal == 0);
     }
     result = result_of(supervisor);
+    supervisor->keeps_lock =
+        result.end != RUN_NOT_STARTED && rules_keep_lock(&supervisor->rules, event);
     *ret_exec_errno = child->shared->exec_errno;
     child_finish(child, result.end == RUN_EXITED);
     return result;

@@ -32,7 +32,7 @@ struct supervisor {
     struct witness witness; /* runs only if there is a terminal, until the command ends */
     struct rules rules;
     struct rules_event event; /* the latest event */
-    bool had_interrupt_key;   /* the command's group got SIGINT or SIGQUIT, as from ^C or ^\ */
+    bool keeps_lock;          /* the run is over, and its locks must stay held */
 };
 
 /* Starts the command, unless the lock is about to be lost, and returns when the rules allow the

@@ -94,6 +94,9 @@ void tree_wake(const struct tree *tree, enum tree_scope scope);
  * under sudo(8). False if in doubt. */
 bool tree_can_stop(struct tree *tree);
 
+/* True if the tree has processes left, and we may signal none of them. False if in doubt. */
+bool tree_is_out_of_reach(const struct tree *tree);
+
 /* Stops most of the tree at once. Does nothing if /proc hides processes, or if the tree has a
  * process that we may not signal. Call it before tree_can_stop, which reads all of /proc and is
  * slow on a busy machine. */

@@ -23,16 +23,35 @@ expect_free() {
     [[ $output == *"free (no item)"* ]]
 }
 
-@test "run releases the lock however the command ends" {
+@test "run releases the lock unless the command crashes" {
     run -3 ddblock run --shell "$LOCK" -- 'exit 3'
-    expect_free
-    run -137 ddblock run --shell "$LOCK" -- 'kill -KILL $$'
     expect_free
     run -127 ddblock run "$LOCK" -- ./missing
     expect_free
     start_holder
     kill -TERM "$pid"
     expect_end 143 "$pid"
+    expect_free
+}
+
+@test "a crash keeps the lock, also below a wrapper script" {
+    local line
+    for line in 'kill -KILL $$' 'sh -c "kill -KILL \$\$"; exit'; do
+        run -137 ddblock run --quiet --shell "$LOCK" -- "$line"
+        [[ $output == *'"build" was not released'* ]]
+        run -75 ddblock run --no-wait "$LOCK" -- true
+        run -0 ddblock break --yes "$LOCK"
+    done
+}
+
+@test "a job that ddblock has to kill has not crashed" {
+    start_ddblock --max-hold 1h --grace 100ms --shell "$LOCK" -- 'trap "" TERM; touch began; exec sleep infinity'
+    holder_pid=$pid
+    wait_until test -e began
+    kill -TERM "$pid"
+    wait_until err_has "another SIGTERM kills"
+    kill -TERM "$pid"
+    expect_end 137 "$pid"
     expect_free
 }
 

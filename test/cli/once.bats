@@ -56,14 +56,16 @@ runs_once() {
 }
 
 # As when its machine is restarted: many programs clean up then, and end with 0.
-@test "a job that was interrupted is repeated by the next run" {
+@test "a job that was interrupted does not exit with 0, and is repeated by the next run" {
     use_file
     # shellcheck disable=SC2016 # for the inner shell
-    start_ddblock --once-per 10m "$LOCK" -- \
+    start_ddblock --once-per 10m --metrics-file job.prom "$LOCK" -- \
         sh -c 'trap "exit 0" TERM; touch began; while sleep 0.1; do :; done'
     wait_until test -e began
     kill -TERM "$pid"
-    expect_end 0 "$pid"
+    expect_end 143 "$pid"
+    err_has "exited with 0 after SIGTERM"
+    run -1 grep '^ddblock_run_success_timestamp' job.prom
     run -0 once "$LOCK" -- echo instead
     [ "$output" = instead ]
 }

@@ -159,6 +159,14 @@ script_was_ended() {
     [[ $output == *'"stopped"'* ]]
 }
 
+@test "a recorded run that catches ^C and exits with 0 is stopped too" {
+    start_script --every 1h "$LOCK" -- sh -c "'trap \"exit 0\" INT; ./worker'"
+    press C-c
+    wait_until grep -qsx 130 next
+    run -0 ddblock jobs --json "$LOCK"
+    [[ $output == *'"stopped"'* ]]
+}
+
 @test "^C through two runs ends the script, and spares the inner run's daemon" {
     start_script "$LOCK" -- "$(printf %q "$DDBLOCK")" run --file inner job -- \
         sh -c "'(setsid sleep infinity & echo \$! >daemon); exec ./worker'"

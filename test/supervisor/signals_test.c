@@ -1,34 +1,32 @@
 /* signals_test.c - traces of the rules for signals to ddblock, and for the end of the command. */
 #include "story.h"
 
-TEST(a_command_that_exits_leaves_the_rest_alone)
+TEST(a_command_that_succeeds_leaves_the_rest_alone)
 {
     struct world w;
 
     START(&w, 0);
     world_exit(at(&w, 100), 0);
     EXPECT(&w, "100 release: succeeded, 0\n");
-
-    START(&w, 0);
-    world_exit(at(&w, 100), 3);
-    EXPECT(&w, "100 release: failed, 3\n");
 
     START(&w, .service = true);
     world_exit(at(&w, 100), 0);
     EXPECT(&w, "100 release: succeeded, 0\n");
 }
 
-TEST(a_status_is_never_read_as_a_signal)
+TEST(a_status_never_ends_the_rest_as_a_signal_does)
 {
     struct world w;
 
     START(&w, .terminal = true);
     world_exit(at(&w, 100), 130);
-    EXPECT(&w, "100 release: failed, 130\n");
+    world_end_rest(at(&w, 200));
+    EXPECT(&w, "200 release: failed, 130\n");
 
     START(&w, 0);
     world_exit(at(&w, 100), 137);
-    EXPECT(&w, "100 release: failed, 137\n");
+    world_end_rest(at(&w, 200));
+    EXPECT(&w, "200 release: failed, 137\n");
 }
 
 TEST(a_service_that_fails_takes_its_workers_along)

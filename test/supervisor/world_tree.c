@@ -29,6 +29,16 @@ bool world_tree_is_found(const struct world *world)
            world_is_found(world, OUTSIDER) || world_is_found(world, DAEMON);
 }
 
+bool world_is_out_of_reach(const struct world *world)
+{
+    for (enum member member = COMMAND; member < MEMBERS; member++) {
+        if (world_is_found(world, member) && !world->tree[member].foreign) {
+            return false;
+        }
+    }
+    return world_tree_is_found(world);
+}
+
 static void remember(struct world *world, bool lists)
 {
     for (enum member member = OUTSIDER; member < MEMBERS; member++) {
@@ -65,6 +75,7 @@ void world_end_process(struct world *world, enum member member, int signal, int 
         world->event.ended = world->keeper_event.ended = true;
         world->keeper_event.command_continued = false;
         world->event.group_stopped = true; /* there is no witness any more */
+        world->ended_ms = world->now_ms;
         world->event.end_signal = signal;
         world->event.status = signal != 0 ? 128 + signal : status;
     }
@@ -77,6 +88,9 @@ bool world_deliver(struct world *world, enum member member, int signal)
     struct world_process *process = &world->tree[member];
     bool stops = signal == SIGSTOP || signal == SIGTTIN || signal == SIGTSTP;
 
+    if (process->foreign) {
+        return false;
+    }
     if (signal == SIGKILL && process->alive && !process->unkillable) {
         world_end_process(world, member, SIGKILL, 0);
         return true;
@@ -159,6 +173,7 @@ void world_obey_for_tree(struct world *world, bool keeper, const struct order *o
         }
         break;
     case ORDER_KILL:
+        world->event.killed |= !world->event.ended;
         if (signal_tree(world, keeper, TREE_ALL, SIGKILL)) {
             trace(world, keeper, "KILL", "all");
         }
@@ -175,6 +190,9 @@ void world_obey_for_tree(struct world *world, bool keeper, const struct order *o
         break;
     case ORDER_SPARE_SINCE_TERMINAL:
         daemons_spare_after(&world->daemons, world->daemons.from_terminal);
+        break;
+    case ORDER_SPARE_ALL:
+        daemons_spare_after(&world->daemons, BIRTH_EARLIEST);
         break;
     case ORDER_TIME_OUT:
         if (instant_is_never(world->event.timed_out_at)) {

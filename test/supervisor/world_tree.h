@@ -23,6 +23,9 @@ bool world_is_found(const struct world *world, enum member member);
 
 bool world_tree_is_found(const struct world *world);
 
+/* True if the tree has members left, and all of them belong to another user. */
+bool world_is_out_of_reach(const struct world *world);
+
 void world_look_for_daemons(struct world *world);
 
 void world_end_process(struct world *world, enum member member, int signal, int status);

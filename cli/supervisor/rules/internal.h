@@ -33,6 +33,21 @@ void rules_take_signal(const struct rules_context *context);
 /* Acts on the command's end, if that was not caused by the loss of the lock or by --max-hold. */
 void rules_follow_end(const struct rules_context *context);
 
+/* Sends the rest of the tree SIGTERM, and plans SIGKILL for the end of the grace period. */
+void rules_end_rest(const struct rules_context *context);
+
+/* Keeps the lock until the tree is gone. Stopped processes are continued, so that they can end. */
+void rules_begin_ending(const struct rules_context *context, struct instant since);
+
+/* Begins to wait for the rest of the tree, after its command has exited with a failure. */
+void rules_begin_failure_wait(const struct rules_context *context);
+
+/* True if that wait has begun, and nothing has asked the rest to end since. */
+bool rules_in_failure_wait(const struct rules *rules);
+
+/* Continues or ends that wait. */
+void rules_follow_failure(const struct rules_context *context);
+
 /* Tells the user once which processes ddblock is waiting for, if they take more than MOMENT_MS. */
 void rules_tell_waiting(const struct rules_context *context);
 

@@ -23,6 +23,7 @@ enum order_kind {
      * terminal's signal. */
     ORDER_SPARE_SINCE_PASSED_ON,
     ORDER_SPARE_SINCE_TERMINAL,
+    ORDER_SPARE_ALL, /* orphans count as daemons, whenever they were born */
 
     /* These do not act on the tree. supervisor.c or keeper.c carries them out itself. */
     ORDER_SAY,             /* print the remark, which may name the signal */
@@ -50,6 +51,9 @@ enum remark {
     REMARK_KILLED_NOW,
     REMARK_WAITING_FOR_TREE,
     REMARK_WAITING_FOR_REST,
+    REMARK_WAITING_AFTER_FAILURE,
+    REMARK_OUT_OF_PATIENCE,
+    REMARK_OUT_OF_REACH,
     REMARK_SURVIVORS,
     REMARK_COMMAND_STOPPED,
     REMARK_SELF_STOPPED,

@@ -2,10 +2,12 @@
  * calls. "How a job ends" in ddblock-run(1) and ddblock-signals(7) describe them for users.
  *
  *   signals.c   signals to ddblock, and the end of the command
+ *   failure.c   the wait for what a failed command has left running
  *   lease.c     the lock is about to be lost, is lost, or is held again
  *   keeper.c    what the keeper does if ddblock is killed or stopped
  *   stops.c     a command that stops, and a tree that is continued
  *   step.c      the order of all these, --max-hold, SIGKILL, and when the run is over
+ *   result.c    the exit status, the job's record, and whether the lock is kept
  *
  * A process is *stopped* by SIGSTOP or ^Z, whoever sent it. The tree is *frozen* if ddblock or the
  * keeper has stopped it for the sake of the lock. A *termination signal* asks the command to end.
@@ -19,13 +21,23 @@
 #include "supervisor/kill_times.h"
 #include "supervisor/rules/orders.h"
 
+/* When a fail-closed lock is not released. */
+enum keep_lock { KEEP_NEVER, KEEP_AFTER_CRASH, KEEP_AFTER_FAILURE };
+
+/* How long a scheduled run waits for what its failed command has left running. Nobody watches such
+ * a run, so a forgotten helper would otherwise keep the lock forever, and hide the failure. */
+enum { PATIENCE_MS = 30 * 1000 };
+
 /* The options that the rules of both processes depend on. */
 struct rules_config {
     struct kill_times kill_times;
     int64_t grace_ms;           /* between SIGTERM and SIGKILL */
     struct instant max_hold_at; /* INSTANT_NEVER: there is no --max-hold */
     enum on_lost on_lost;
+    enum keep_lock keep;
     bool service;
+    bool recorded;        /* the outcome is stored in the job's history */
+    bool scheduled;       /* the command line names a schedule, a period or a run number */
     bool regains;         /* the lock may be held again after its lease has ended */
     bool tree_keeps_lock; /* the lock is in a file, and is held while the tree lives */
     bool has_terminal;
@@ -67,11 +79,14 @@ struct rules_event {
     enum keeper_lapse lapse;
 
     /* Once one of these is set, it stays so in all later events. */
-    bool ended;                  /* the command has ended */
-    int end_signal;              /* the signal that killed the command; 0: it exited */
-    int status;                  /* the command's status, as a shell reports it */
-    int ignored;                 /* bits of enum ignored_signal; 0 unless it exited with 130 */
-    bool group_interrupted;      /* the command's group got SIGINT before the command ended */
+    bool ended;     /* the command has ended */
+    int end_signal; /* the signal that killed the command; 0: it exited */
+    int status;     /* the command's status, as a shell reports it */
+    bool killed;    /* ORDER_KILL was carried out before the command ended */
+    int ignored;    /* bits of enum ignored_signal; 0 unless it exited with 130 */
+    /* SIGINT, SIGQUIT or SIGHUP, if the command's group got that before the command ended, as it
+     * does from ^C, ^\ or a recent hangup. Always 0 without a terminal. */
+    int group_signal;
     bool sigint_from_terminal;   /* that SIGINT was a ^C; see rules_need_sigint_sender */
     bool gone;                   /* no process of the tree is left; see orders.awaits_tree */
     struct instant timed_out_at; /* when ddblock or the keeper carried out ORDER_TIME_OUT */
@@ -82,6 +97,7 @@ struct rules_event {
     bool group_lives;           /* the command's group has a process left */
     bool stop_refused;          /* the kernel did not stop ddblock at the last ORDER_STOP_SELF */
     bool can_freeze;            /* SIGSTOP reaches the whole tree; see rules_would_freeze */
+    bool out_of_reach;          /* we may signal none of the rest; see rules_need_reach */
 };
 
 /* How a run ended. If several values apply, the one that is listed last counts. */
@@ -128,6 +144,11 @@ struct rules {
         bool from_keeper;
     } arrivals[RULES_SIGNALS];
 
+    /* failure.c */
+    struct instant failed_at; /* when the wait began */
+    bool release_asked;       /* ddblock got a termination signal during the wait */
+    bool leaves_rest;         /* the run ends although the rest lives */
+
     /* stops.c */
     bool command_stopped; /* somebody other than ddblock or the keeper stopped the command */
     bool self_stopped;    /* ddblock stopped with the command, and has not resumed it yet */
@@ -150,6 +171,9 @@ bool rules_would_freeze(const struct rules *rules, const struct rules_event *eve
 /* True if the next step needs event.sigint_from_terminal, which may take a moment to find out. */
 bool rules_need_sigint_sender(const struct rules_event *event);
 
+/* True if the next step needs event.out_of_reach, which is expensive to find out. */
+bool rules_need_reach(const struct rules *rules, const struct rules_event *event);
+
 /* Call it whenever something has happened, and at orders.wake_at. When orders.over is set, the lock
  * may be released. */
 void rules_step(struct rules *rules, const struct rules_event *event, struct orders *ret_orders);
@@ -157,8 +181,15 @@ void rules_step(struct rules *rules, const struct rules_event *event, struct ord
 /* Returns when the tree gets SIGKILL, for whatever reason. */
 struct instant rules_kill_at(const struct rules *rules);
 
-/* Returns the result of a run that is over, given the command's exit status. */
-struct run_result rules_result(const struct rules *rules, int status);
+/* Returns the result of a run that is over, given its last event. */
+struct run_result rules_result(const struct rules *rules, const struct rules_event *event);
+
+/* Returns the signal because of which a recorded run is not done, although its command has exited
+ * with 0. Returns 0 for any other run. */
+int rules_unfinished_by(const struct rules *rules, const struct rules_event *event);
+
+/* True if the lock must stay held after the command's end. */
+bool rules_keep_lock(const struct rules *rules, const struct rules_event *event);
 
 /* Returns the result to store in the job's history for a run that has not succeeded. */
 ddblock_result run_result_recorded(struct run_result result);

@@ -75,9 +75,7 @@ static void pass_on(const struct rules_context *context, enum tree_scope scope)
     }
 }
 
-/* From now on the lock is kept until the tree is gone. Stopped processes are continued, so that
- * they can end. */
-static void begin_ending(const struct rules_context *context, struct instant since)
+void rules_begin_ending(const struct rules_context *context, struct instant since)
 {
     context->rules->ending_since = instant_min(context->rules->ending_since, since);
     context->rules->command_stopped = false;
@@ -92,6 +90,11 @@ static void take_termination(const struct rules_context *context, struct arrival
     bool repeated = is_later(context, arrival->first_at);
 
     arrival->first_at = instant_min(arrival->first_at, event->signal_at);
+    /* A signal that comes together with the failure may have caused it, and so stops the job. */
+    if (rules_in_failure_wait(rules) && is_later(context, rules->failed_at)) {
+        rules->release_asked = true;
+        return;
+    }
     if (event->ended && is_later(context, rules->ending_since) && (first || repeated)) {
         rules_plan_kill(context, event->now);
         orders_say(context->orders, REMARK_KILLED_NOW, event->signal);
@@ -104,7 +107,7 @@ static void take_termination(const struct rules_context *context, struct arrival
         orders_do(context->orders, ORDER_SPARE_SINCE_PASSED_ON);
     }
     pass_on(context, TREE_OWN);
-    begin_ending(context, event->signal_at);
+    rules_begin_ending(context, event->signal_at);
     if (repeated && instant_is_never(rules->grace_ends)) {
         rules->grace_ends = after_ms(event->now, context->config->grace_ms);
         orders_say(context->orders, REMARK_KILLED_AFTER_GRACE, event->signal);
@@ -129,7 +132,7 @@ void rules_take_signal(const struct rules_context *context)
         !context->rules->command_ended && instant_is_never(context->rules->ending_since)) {
         return;
     }
-    /* After the command has ended, a termination signal kills the remaining processes. SIGWINCH
+    /* After the command has ended, a termination signal ends the wait for the rest. SIGWINCH
      * must never do that, since resizing a window sends it. */
     if (is_termination(signal) ||
         (event->ended && may_be_termination(context, signal) && signal != SIGWINCH)) {
@@ -152,7 +155,7 @@ static int obeyed_signal(const struct rules_context *context)
                : 0;
 }
 
-static void end_rest(const struct rules_context *context)
+void rules_end_rest(const struct rules_context *context)
 {
     orders_signal(context->orders, TREE_OWN, SIGTERM);
     context->rules->grace_ends = after_ms(context->event->now, context->config->grace_ms);
@@ -162,7 +165,7 @@ static void end_rest(const struct rules_context *context)
  * one. */
 static bool had_ctrl_c(const struct rules_context *context)
 {
-    return context->event->terminal_given && context->event->group_interrupted &&
+    return context->event->terminal_given && context->event->group_signal == SIGINT &&
            instant_is_never(context->rules->arrivals[SIGINT].first_at);
 }
 
@@ -197,9 +200,14 @@ bool rules_need_sigint_sender(const struct rules_event *event)
     return has_ignored(event, IGNORED_TTOU);
 }
 
+static bool has_failed(const struct rules_context *context)
+{
+    return context->event->status != 0 || rules_unfinished_by(context->rules, context->event) != 0;
+}
+
 /* True if a signal from the terminal has ended the command. The other processes in its group got
  * that signal too, and may still be cleaning up. Also true for a command that catches ^C and then
- * exits, as a JVM does. But if such a command exits with 0 or leaves its group empty, it is taken
+ * exits, as a JVM does. But if such a command succeeds or leaves its group empty, it is taken
  * to have handled ^C itself, as an interactive program does. */
 static bool terminal_ended_command(const struct rules_context *context)
 {
@@ -207,7 +215,7 @@ static bool terminal_ended_command(const struct rules_context *context)
     int signal = event->end_signal;
 
     if (signal == 0) {
-        return had_ctrl_c(context) && event->status != 0 && event->group_lives;
+        return had_ctrl_c(context) && has_failed(context) && event->group_lives;
     }
     return event->terminal_given && (signal == SIGINT || signal == SIGQUIT || signal == SIGHUP);
 }
@@ -228,8 +236,9 @@ static void spare_daemons_of_trap(const struct rules_context *context)
     }
 }
 
-/* Only a command that was killed by a signal counts as crashed. An exit status such as 130 (128 +
- * SIGINT) is not enough, since a shell returns the status of its last command. */
+/* The rest is ended after a crash only if a signal has killed the command itself. An exit status
+ * such as 139 (128 + SIGSEGV) is not enough, since a shell returns the status of its last command.
+ */
 void rules_follow_end(const struct rules_context *context)
 {
     const struct rules_event *event = context->event;
@@ -251,9 +260,13 @@ void rules_follow_end(const struct rules_context *context)
         orders_do(context->orders, ORDER_SPARE_SINCE_TERMINAL);
         orders_signal(context->orders, TREE_OTHERS, SIGTERM);
     } else if (unasked && (signal != 0 || (context->config->service && event->status != 0))) {
-        end_rest(context); /* the command has crashed, or a service has failed */
+        rules_end_rest(context); /* the command has crashed, or a service has failed */
     } else if (obeyed == 0) {
-        return; /* the command exited by itself, so the rest of the tree is left alone */
+        /* The command has exited by itself, so the rest of the tree gets no signal. */
+        if (has_failed(context) && !rules_keep_lock(context->rules, event)) {
+            rules_begin_failure_wait(context);
+        }
+        return;
     } else if (!context->config->service) {
         spare_daemons_of_trap(context);
         /* The command's own group has already received this signal. */
@@ -262,7 +275,7 @@ void rules_follow_end(const struct rules_context *context)
         spare_daemons_of_trap(context);
         orders_do(context->orders, ORDER_LIST); /* a service signals its own workers */
     }
-    begin_ending(context, event->now);
+    rules_begin_ending(context, event->now);
 }
 
 void rules_tell_waiting(const struct rules_context *context)
