@@ -258,31 +258,16 @@ static const char *unless_empty(const char *value)
     return value != NULL && value[0] != '\0' ? value : NULL;
 }
 
-/* get is ini_get or ini_get_abridged. */
-static const char *get_from_profile(const struct aws_config *config, const char *profile,
-                                    const char *key,
-                                    const char *(*get)(const struct ini *ini, const char *section,
-                                                       const char *key, const char *subkey))
-{
-    const char *value = get(config->credentials, profile, key, NULL);
-    char section[SECTION_SIZE_MAX];
-
-    if (value == NULL && profile_section(config, profile, section)) {
-        value = get(config->config, section, key, NULL);
-    }
-    return unless_empty(value);
-}
-
-const char *aws_config_profile(const struct aws_config *config, const char *profile,
-                               const char *key)
-{
-    return get_from_profile(config, profile, key, ini_get);
-}
-
 const char *aws_config_setting(const struct aws_config *config, const char *profile,
                                const char *key)
 {
-    return get_from_profile(config, profile, key, ini_get_abridged);
+    const char *value = ini_get(config->credentials, profile, key, NULL);
+    char section[SECTION_SIZE_MAX];
+
+    if (value == NULL && profile_section(config, profile, section)) {
+        value = ini_get(config->config, section, key, NULL);
+    }
+    return unless_empty(value);
 }
 
 const char *aws_config_find_colon(const struct aws_config *config, const char *profile,
@@ -303,7 +288,7 @@ const char *aws_config_section(const struct aws_config *config, const char *kind
     char section[SECTION_SIZE_MAX];
 
     return section_name(section, kind, name)
-               ? unless_empty(ini_get_abridged(config->config, section, key, NULL))
+               ? unless_empty(ini_get(config->config, section, key, NULL))
                : NULL;
 }
 
@@ -315,7 +300,7 @@ const char *aws_config_endpoint(const struct aws_config *config, const char *pro
     const char *url = NULL;
 
     if (services != NULL && section_name(section, "services", services)) {
-        url = unless_empty(ini_get_abridged(config->config, section, service, "endpoint_url"));
+        url = unless_empty(ini_get(config->config, section, service, "endpoint_url"));
     }
     return url != NULL ? url : aws_config_setting(config, profile, "endpoint_url");
 }

@@ -36,14 +36,10 @@ const char *aws_config_near_miss(const struct aws_config *config, const char *ki
                                  const char *name, char ret_text[AWS_NEAR_MISS_SIZE]);
 
 /* Returns a property of a profile, or NULL if it is missing or empty. For each key, the credentials
- * file takes precedence over the config file. The value has all its lines, so it must never be
- * quoted or sent. Only a command needs that: use aws_config_setting for anything else. */
-const char *aws_config_profile(const struct aws_config *config, const char *profile,
-                               const char *key);
-
-/* Like aws_config_profile, but a value of several lines is abridged (ini_get_abridged), as it is by
- * the functions below. The value is then still invalid, but neither our messages nor those of STS,
- * botocore or the AWS CLI can quote a secret that was indented below it. */
+ * file takes precedence over the config file.
+ *
+ * Here and below, a value of several lines ends with INI_MORE_LINES. It is then still invalid, but
+ * neither our messages nor those of STS or botocore can quote a secret that was indented below it. */
 const char *aws_config_setting(const struct aws_config *config, const char *profile,
                                const char *key);
 

@@ -15,7 +15,6 @@ struct property {
     size_t key;
     size_t subkey; /* 0, the offset of the empty string, if there is no subkey */
     size_t value;
-    size_t abridged; /* the same as value, unless the value has several lines */
 };
 
 struct ini {
@@ -31,8 +30,8 @@ struct parser {
     size_t line;
     size_t section;      /* 0 before the first section */
     size_t indent;       /* of the last property */
-    struct bytes value;  /* the first line of the last property's value */
     bool continues;      /* a line that is indented further belongs to the last property */
+    bool was_continued;  /* the last property's value already ends with INI_MORE_LINES */
     const char *mistake; /* what is wrong with the line, or NULL */
     bool no_memory;
 };
@@ -221,24 +220,10 @@ static void read_property(struct parser *parser, struct bytes line)
         return;
     }
     property.key = keep(parser, key);
-    property.value = keep(parser, value); /* stored last, so that extend() can add lines */
-    property.abridged = property.value;
+    property.value = keep(parser, value); /* stored last, so that extend() can add to it */
     add(parser, property);
-    parser->value = value;
     parser->continues = true;
-}
-
-/* Adds a line to the value of the last property. */
-static void continue_value(struct parser *parser, struct bytes line)
-{
-    struct property *property = &parser->ini->properties[parser->ini->count - 1];
-
-    if (property->abridged == property->value) {
-        extend(parser, bytes_from_string("\n..."));
-        property->value = keep(parser, parser->value);
-    }
-    extend(parser, bytes_from("\n", 1));
-    extend(parser, line);
+    parser->was_continued = false;
 }
 
 /* Reads a line that is indented more than the property before it. Below an empty value it is a
@@ -251,7 +236,10 @@ static void read_continuation(struct parser *parser, struct bytes line)
     struct bytes value;
 
     if (property.subkey == 0 && ini->strings.data[property.value] != '\0') {
-        continue_value(parser, cut_comment(line));
+        if (!parser->was_continued) {
+            extend(parser, bytes_from_string(INI_MORE_LINES));
+        }
+        parser->was_continued = true;
         return;
     }
     /* The AWS CLI accepts no colon here (_parse_nested in botocore/configloader.py). */
@@ -261,7 +249,6 @@ static void read_continuation(struct parser *parser, struct bytes line)
     }
     property.subkey = keep(parser, key);
     property.value = keep(parser, value);
-    property.abridged = property.value;
     add(parser, property);
 }
 
@@ -300,8 +287,8 @@ ddblock_status ini_parse(struct bytes text, struct ini **ret_ini, ddblock_error 
     if (parser.ini == NULL) {
         return status_set(error, DDBLOCK_NO_MEMORY, "out of memory");
     }
-    /* Twice the size of the text is enough. Only the first line of a value is stored twice, and the
-     * NULs and dots need at most twice the room of the separators, line feeds and indentation. */
+    /* Twice the size of the text is enough, since the NULs and dots need at most twice the room of
+     * the separators, line feeds and indentation. */
     buffer_init(&parser.ini->strings, 2 * text.size + 16);
     (void)keep(&parser, bytes_from(NULL, 0));
     while (parser.rest.size > 0 && parser.mistake == NULL && !parser.no_memory) {
@@ -352,8 +339,7 @@ const char *ini_find_alike(const struct ini *ini, const char *section)
     return NULL;
 }
 
-static const struct property *find(const struct ini *ini, const char *section, const char *key,
-                                   const char *subkey)
+const char *ini_get(const struct ini *ini, const char *section, const char *key, const char *subkey)
 {
     for (size_t i = ini != NULL ? ini->count : 0; i > 0; i--) {
         const struct property *property = &ini->properties[i - 1];
@@ -361,25 +347,10 @@ static const struct property *find(const struct ini *ini, const char *section, c
         if (strcmp(string_at(ini, property->section), section) == 0 &&
             strcasecmp(string_at(ini, property->key), key) == 0 &&
             strcasecmp(string_at(ini, property->subkey), subkey != NULL ? subkey : "") == 0) {
-            return property;
+            return string_at(ini, property->value);
         }
     }
     return NULL;
-}
-
-const char *ini_get(const struct ini *ini, const char *section, const char *key, const char *subkey)
-{
-    const struct property *property = find(ini, section, key, subkey);
-
-    return property != NULL ? string_at(ini, property->value) : NULL;
-}
-
-const char *ini_get_abridged(const struct ini *ini, const char *section, const char *key,
-                             const char *subkey)
-{
-    const struct property *property = find(ini, section, key, subkey);
-
-    return property != NULL ? string_at(ini, property->abridged) : NULL;
 }
 
 const char *ini_find_colon(const struct ini *ini, const char *section, const char *const *keys)

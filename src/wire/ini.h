@@ -12,6 +12,10 @@
  * several hundred KiB in size. */
 enum { INI_SIZE_MAX = 1024 * 1024 };
 
+/* Stands for all lines of a value after the first. They may be secrets that were indented by
+ * mistake, so they are not kept. */
+#define INI_MORE_LINES "\n..."
+
 struct ini;
 
 /* Parses a file's text. An error message is a clause that gives the number of the line. It does not
@@ -37,11 +41,6 @@ const char *ini_find_alike(const struct ini *ini, const char *section);
  * ini. */
 const char *ini_get(const struct ini *ini, const char *section, const char *key,
                     const char *subkey);
-
-/* Like ini_get, but all lines of the value after the first are replaced by the one line "...". They
- * may be secrets that were indented by mistake, so only this form may get into a message. */
-const char *ini_get_abridged(const struct ini *ini, const char *section, const char *key,
-                             const char *subkey);
 
 /* Finds a line such as "key: a=b", which is split at its "=" and so does not set that key. keys
  * ends with NULL. Returns the member of keys with which the first such line begins, or NULL. */

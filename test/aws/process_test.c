@@ -1,6 +1,8 @@
 /* process_test.c - credentials that the credential_process of a profile prints. */
 #include "support/testing.h"
 
+#include <unistd.h>
+
 #include "support/credentials_case.h"
 
 TEST(a_process)
@@ -51,17 +53,19 @@ TEST(a_process)
     }
 }
 
-TEST(the_shell_gets_every_line_of_a_command)
+/* The shell would print the indented secret as the name of a command that it cannot find. */
+TEST(a_command_of_several_lines_is_not_run)
 {
     struct credentials_case c;
+    char config[512];
+    char ran[128];
 
     case_begin(&c);
-    case_write(&c, ".aws/config",
-               "[default]\ncredential_process = AWS_SECRET_ACCESS_KEY=unused\n"
-               "  AWS_SECRET_ACCESS_KEY=" KEY "\n"
-               "  printf '{\"Version\":1,\"AccessKeyId\":\"ID\",\"SecretAccessKey\":\"%s\"}' \\\n"
-               "    \"$AWS_SECRET_ACCESS_KEY\"\n");
-    case_expect_found(&c, "ID", KEY, NULL, -1, "the credential_process of the profile \"default\"");
+    snprintf(ran, sizeof(ran), "%s/ran", c.dir.path);
+    snprintf(config, sizeof(config), "[default]\ncredential_process = touch %s\n  " KEY "\n", ran);
+    case_write(&c, ".aws/config", config);
+    case_expect_failed(&c, DDBLOCK_NO_CREDENTIALS, "write the command on one line");
+    assert_int_not_equal(access(ran, F_OK), 0);
     case_end(&c);
 }
 

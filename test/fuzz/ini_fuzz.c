@@ -33,11 +33,11 @@ static bool has_any(struct bytes input, const char *characters)
     return false;
 }
 
-/* Whatever stands between a value and an indented secret, the abridged value lacks the secret. */
+/* Whatever stands between a value and an indented secret, the value lacks the secret. */
 static void check_indented_secret(struct bytes input)
 {
     struct ini *ini = parse_between("[s]\nk = v\n", input, "\n  " SECRET "\n");
-    const char *value = ini_get_abridged(ini, "s", "k", NULL);
+    const char *value = ini_get(ini, "s", "k", NULL);
 
     assert(value == NULL || strstr(value, SECRET) == NULL ||
            (input.size > 0 && memmem(input.data, input.size, SECRET, strlen(SECRET)) != NULL));

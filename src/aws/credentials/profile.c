@@ -233,6 +233,11 @@ static enum credentials_answer run_process(const struct profile_link *step, cons
 {
     char source[sizeof("the credential_process of ") + SOURCE_SIZE_MAX];
 
+    if (strchr(command, '\n') != NULL) {
+        return fail(step,
+                    "has an indented line below credential_process; write the command on one line",
+                    error);
+    }
     (void)snprintf(source, sizeof(source), "the credential_process of %s", step->source);
     return answer_of(
         credentials_process_of_profile(&step->lookup, command, source, ret_credentials, error));
@@ -251,8 +256,7 @@ static bool uses_sso(const struct profile_link *step)
 static enum credentials_answer get_other(const struct profile_link *step,
                                          struct credentials **ret_credentials, ddblock_error *error)
 {
-    const char *command =
-        aws_config_profile(step->lookup.config, step->lookup.profile, "credential_process");
+    const char *command = say(step, "credential_process");
 
     if (say(step, "web_identity_token_file") != NULL) {
         return fail(step, "has web_identity_token_file but not role_arn", error);

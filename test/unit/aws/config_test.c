@@ -39,13 +39,13 @@ TEST(where_they_lie)
     temp_dir_put(&dir, "other", "[default]\nk = other\n", path);
 
     config = load(FAKE_ENVIRONMENT("HOME", dir.path), &error);
-    assert_string_equal(aws_config_profile(config, "default", "k"), "home");
+    assert_string_equal(aws_config_setting(config, "default", "k"), "home");
     aws_config_destroy(config);
     config = load(FAKE_ENVIRONMENT("HOME", dir.path, "AWS_CONFIG_FILE", path), &error);
-    assert_string_equal(aws_config_profile(config, "default", "k"), "other");
+    assert_string_equal(aws_config_setting(config, "default", "k"), "other");
     aws_config_destroy(config);
     config = load(FAKE_ENVIRONMENT("HOME", dir.path, "AWS_CONFIG_FILE", "~/other"), &error);
-    assert_string_equal(aws_config_profile(config, "default", "k"), "other");
+    assert_string_equal(aws_config_setting(config, "default", "k"), "other");
     assert_string_equal(aws_config_names(config), "~/other or ~/.aws/credentials");
     aws_config_destroy(config);
     config = load(FAKE_ENVIRONMENT("AWS_PROFILE", "x"), &error);
@@ -119,7 +119,7 @@ TEST(without_a_variable_for_the_home_directory)
     temp_dir_make(&home);
     temp_dir_put(&home, ".aws/config", "[default]\nk = v\n", NULL);
     config = load(&environment, &error);
-    assert_string_equal(aws_config_profile(config, "default", "k"), "v");
+    assert_string_equal(aws_config_setting(config, "default", "k"), "v");
     assert_lacks(aws_config_names(config), "HOME is not set");
     aws_config_destroy(config);
     temp_dir_remove(&home);
@@ -147,9 +147,9 @@ TEST(profiles_and_sections)
     temp_dir_put(&dir, ".aws/credentials", "[z]\na = 1\n[profile w]\n", NULL);
     config = load(FAKE_ENVIRONMENT("HOME", dir.path), &error);
     assert_non_null(config);
-    assert_string_equal(aws_config_profile(config, "default", "a"), "named");
-    assert_null(aws_config_profile(config, "default", "b")); /* as for the SDKs */
-    assert_null(aws_config_profile(config, "x", "a"));
+    assert_string_equal(aws_config_setting(config, "default", "a"), "named");
+    assert_null(aws_config_setting(config, "default", "b")); /* as for the SDKs */
+    assert_null(aws_config_setting(config, "x", "a"));
     assert_true(aws_config_has_profile(config, "x"));
     assert_false(aws_config_has_profile(config, "y"));
     assert_true(aws_config_has_profile(config, "z"));
@@ -159,7 +159,7 @@ TEST(profiles_and_sections)
     assert_string_equal(aws_config_endpoint(config, "x", "sso"), "http://own");
     assert_null(aws_config_endpoint(config, "default", "sts"));
     assert_false(aws_config_has_profile(config, long_name));
-    assert_null(aws_config_profile(config, long_name, "a"));
+    assert_null(aws_config_setting(config, long_name, "a"));
     aws_config_destroy(config);
     temp_dir_remove(&dir);
 }

@@ -75,7 +75,7 @@ TEST(a_colon_separates_only_in_a_line_without_an_equals_sign)
 {
     expect("[s]\nk: v\n", "s", "k", NULL, "v");
     expect("\xEF\xBB\xBF[s]\r\nK :http://a:1 # c\r\n", "s", "k", NULL, "http://a:1");
-    expect("[s]\nk: a\n b: c\n", "s", "k", NULL, "a\nb: c");
+    expect("[s]\nk: a\n b: c\n", "s", "k", NULL, "a\n...");
     expect("[s]\nk:\n  l = v\n", "s", "k", "l", "v");
     expect("[s]\nk = a:b\n", "s", "k", NULL, "a:b");
     expect("[s]\nk: a=b\n", "s", "k", NULL, NULL);
@@ -85,41 +85,35 @@ TEST(a_colon_separates_only_in_a_line_without_an_equals_sign)
     expect_wrong("[s]\nk =\n  l: v\n", "line 3 is not a nested property, \"key = value\"");
 }
 
-TEST(only_the_abridged_value_loses_its_further_lines)
+TEST(a_value_loses_its_further_lines)
 {
-    static const char *const cases[][3] = {
-        {"a", "a", "a"},
-        {"a\n  # b\n", "a", "a"},
-        {"a\n  aws_secret_access_key:x", "a\naws_secret_access_key:x", "a\n..."},
-        {"a # b\r\n  \"SecretAccessKey\": \"x\",\r\n\r\n\tc # d\r",
-         "a\n\"SecretAccessKey\": \"x\",\nc", "a\n..."},
+    static const char *const cases[][2] = {
+        {"a", "a"},
+        {"a\n  # b\n", "a"},
+        {"a\n  aws_secret_access_key:x", "a\n..."},
+        {"a # b\r\n  \"SecretAccessKey\": \"x\",\r\n\r\n\tc # d\r", "a\n..."},
     };
 
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        struct ini *ini;
         char text[256];
 
         snprintf(text, sizeof(text), "[s]\nk = %s\nl = b\n  c\nm =\n  n = d\n", cases[i][0]);
-        ini = parse(text);
-        assert_string_equal(ini_get(ini, "s", "k", NULL), cases[i][1]);
-        assert_string_equal(ini_get_abridged(ini, "s", "k", NULL), cases[i][2]);
-        assert_string_equal(ini_get(ini, "s", "l", NULL), "b\nc");
-        assert_string_equal(ini_get_abridged(ini, "s", "l", NULL), "b\n...");
-        assert_string_equal(ini_get_abridged(ini, "s", "m", "n"), "d");
-        assert_null(ini_get_abridged(ini, "s", "n", NULL));
-        ini_destroy(ini);
+        expect(text, "s", "k", NULL, cases[i][1]);
+        expect(text, "s", "l", NULL, "b\n...");
+        expect(text, "s", "m", "n", "d");
+        expect(text, "s", "n", NULL, NULL);
     }
 }
 
 /* These values need the most room in proportion to their text. */
-TEST(both_forms_of_many_short_values_fit)
+TEST(many_short_values_of_two_lines_fit)
 {
     char text[8192] = "[s]";
 
     for (size_t size = strlen(text); size + 8 < sizeof(text); size += 7) {
         memcpy(text + size, "\nk=v\n w", 7);
     }
-    expect(text, "s", "k", NULL, "v\nw");
+    expect(text, "s", "k", NULL, "v\n...");
 }
 
 TEST(a_colon_in_a_value_does_not_hide_a_forgotten_equals_sign)
@@ -165,7 +159,7 @@ TEST(comments)
 
 TEST(indented_lines)
 {
-    expect("[s]\nk = a\n b\n  c # d\n", "s", "k", NULL, "a\nb\nc");
+    expect("[s]\nk = a\n b\n  c # d\n", "s", "k", NULL, "a\n...");
     /* In a section that is indented as a whole, nothing continues anything. */
     expect("[s]\n  k = a\n  l = b\n", "s", "l", NULL, "b");
     expect("[s]\n  k = a\n l = b\n", "s", "l", NULL, "b");
