@@ -52,8 +52,9 @@ bool http_curl_restrict(CURL *easy);
 #define HTTP_CURL_NO_DESCRIPTORS "too many open files: no descriptors are left for a connection"
 
 /* Returns why a transfer has failed, without the proxy's password. curl_message is its
- * CURLOPT_ERRORBUFFER. The text may quote a hostile server, so the caller must escape it. */
-const char *http_curl_cause(CURLcode code, const char *curl_message);
+ * CURLOPT_ERRORBUFFER. The text may quote a hostile server, so the caller must escape it. The
+ * result may point into storage. */
+const char *http_curl_cause(CURLcode code, const char *curl_message, char storage[CURL_ERROR_SIZE]);
 
 /* Returns a hint to append to the error message if a name lookup has failed or timed out, and
  * otherwise "". Only the statically linked, single-file build of the tool has such a hint. */

@@ -67,7 +67,8 @@ static void set_message(struct transfer *transfer, const char *what, const char 
  * message. An error about certificates also names the CA file. */
 static void explain(struct transfer *transfer, CURLcode code, char *why, size_t size)
 {
-    const char *text = http_curl_cause(code, transfer->curl_message);
+    char cause[CURL_ERROR_SIZE];
+    const char *text = http_curl_cause(code, transfer->curl_message, cause);
     const struct http_curl_trust *trust = &transfer->origin->trust;
     long problem = 0;
 

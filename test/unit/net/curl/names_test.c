@@ -82,6 +82,23 @@ BY_NAME(so_is_the_unknown_name_of_a_proxy)
     assert_int_equal(router->source, ROUTER_NO_BOOK); /* a book would keep a plugin loaded */
 }
 
+BY_NAME(a_part_of_a_password_that_libcurl_takes_for_the_proxy_is_not_quoted)
+{
+    static const char *const proxies[] = {"http://ann:p@ssword.test#1@127.0.0.1",
+                                          "socks5://ann:p@ssword.test#1@127.0.0.1"};
+
+    need_getaddrinfo();
+    for (size_t i = 0; i < ARRAY_SIZE(proxies); i++) {
+        const struct http_reply *reply;
+
+        setenv("https_proxy", proxies[i], 1);
+        open_client("https");
+        reply = http_case_ask(&c);
+        expect_failure(reply, HTTP_NOT_SENT, "Could not resolve");
+        assert_lacks(reply->message, "ssword");
+    }
+}
+
 BY_NAME(a_lookup_without_a_thread_is_not_blamed_on_the_name)
 {
     const struct http_reply *reply;
