@@ -6,7 +6,6 @@
 #include "ddblock_private.h"
 #include "output/escape.h"
 #include "output/exit.h"
-#include "output/message.h"
 
 static const struct option check_options[] = {
     LOCATION_TABLE_OPTIONS(struct table_arguments, location),
@@ -41,16 +40,6 @@ static void print_finding(void *user, const ddblock_finding *finding)
                      finding->topic, finding->message);
         (void)fflush(stdout);
         *told = true;
-    }
-}
-
-/* A mistake in the profile is no difference of the table, so it goes to standard error. The rest of
- * the library's log is dropped. */
-static void say_profile_warning(void *user, ddblock_log_level level, ddblock_log_topic topic,
-                                const char *message)
-{
-    if (topic == DDBLOCK_TOPIC_PROFILE) {
-        message_log(user, level, topic, message);
     }
 }
 
@@ -104,7 +93,6 @@ static int check(const struct location *location)
     bool told = false;
     ddblock_status status;
 
-    dynamodb.topic_log = say_profile_warning;
     status = table_examine_for_tool(&dynamodb, examination, print_finding, &told, &error);
     /* If something else is already wrong, the read would only report the same error. */
     if (status == DDBLOCK_OK) {

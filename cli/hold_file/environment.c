@@ -27,7 +27,8 @@ bool step_environment_use_recorded(struct step_environment *step, const struct h
             return false;
         }
     }
-    return true;
+    /* This variable never chooses a profile, but is refused if it differs from the recorded one. */
+    return set("AWS_DEFAULT_PROFILE", NULL);
 }
 
 static bool selects_credentials(const struct aws_variable *variable)

@@ -19,7 +19,7 @@ struct aws_config {
     struct ini *config;
     struct ini *credentials;
     char names[320];
-    char skipped[320]; /* the clause of aws_config_skipped, or "" */
+    char skipped[AWS_SKIPPED_SIZE]; /* the clause of aws_config_skipped, or "" */
 };
 
 /* Finds the path of a file. False if that needs HOME, which is unknown. */
@@ -46,6 +46,16 @@ static bool counts_as_absent(const struct aws_settings *settings, const char *va
 {
     return code == ENOENT || code == ENOTDIR ||
            (code == EACCES && environment_get(&settings->environment, variable) == NULL);
+}
+
+/* The AWS CLI expands variables and "~user" in these paths (raw_config_parse in
+ * botocore/configloader.py), so it may find a file that we miss. */
+static bool is_unexpanded(const struct aws_settings *settings, const char *variable,
+                          const char *path)
+{
+    const char *given = environment_get(&settings->environment, variable);
+
+    return given != NULL && (strchr(given, '$') != NULL || path[0] == '~');
 }
 
 static void warn_of_mode(const struct aws_settings *settings, const char *path, mode_t mode)
@@ -87,6 +97,11 @@ static ddblock_status load(const struct aws_settings *settings, const char *vari
         status = status_set(&reason, DDBLOCK_UNAVAILABLE, "no file descriptor is left");
     } else if (!counts_as_absent(settings, variable, code)) {
         status = status_set(&reason, DDBLOCK_INVALID, "%s", small_file_explain(code));
+    } else if (is_unexpanded(settings, variable, path)) {
+        status = status_set(&reason, DDBLOCK_INVALID,
+                            "does not exist, and ddblock expands only \"~/\"; write the full path "
+                            "in %s",
+                            variable);
     } else if (code == EACCES) {
         (void)text_escape_path(ret_skipped, SHOWN_PATH_SIZE, bytes_from_string(path));
     }
@@ -258,8 +273,7 @@ static const char *unless_empty(const char *value)
     return value != NULL && value[0] != '\0' ? value : NULL;
 }
 
-const char *aws_config_setting(const struct aws_config *config, const char *profile,
-                               const char *key)
+const char *aws_config_line(const struct aws_config *config, const char *profile, const char *key)
 {
     const char *value = ini_get(config->credentials, profile, key, NULL);
     char section[SECTION_SIZE_MAX];
@@ -267,19 +281,13 @@ const char *aws_config_setting(const struct aws_config *config, const char *prof
     if (value == NULL && profile_section(config, profile, section)) {
         value = ini_get(config->config, section, key, NULL);
     }
-    return unless_empty(value);
+    return value;
 }
 
-const char *aws_config_find_colon(const struct aws_config *config, const char *profile,
-                                  const char *const *keys)
+const char *aws_config_setting(const struct aws_config *config, const char *profile,
+                               const char *key)
 {
-    const char *key = ini_find_colon(config->credentials, profile, keys);
-    char section[SECTION_SIZE_MAX];
-
-    if (key == NULL && profile_section(config, profile, section)) {
-        key = ini_find_colon(config->config, section, keys);
-    }
-    return key;
+    return unless_empty(aws_config_line(config, profile, key));
 }
 
 const char *aws_config_section(const struct aws_config *config, const char *kind, const char *name,

@@ -13,7 +13,7 @@ struct aws_config;
  * others may read the credentials file.
  *
  * Returns DDBLOCK_INVALID if a file cannot be read or parsed, with the file's name and the number
- * of any bad line; DDBLOCK_NO_MEMORY. */
+ * of any bad line, or if a missing file's path needs expanding; DDBLOCK_NO_MEMORY. */
 ddblock_status aws_config_load(const struct aws_settings *settings, struct aws_config **ret_config,
                                ddblock_error *error);
 
@@ -39,13 +39,13 @@ const char *aws_config_near_miss(const struct aws_config *config, const char *ki
  * file takes precedence over the config file.
  *
  * Here and below, a value of several lines ends with INI_MORE_LINES. It is then still invalid, but
- * neither our messages nor those of STS or botocore can quote a secret that was indented below it. */
+ * neither our messages nor those of STS or botocore can quote a secret that was indented below it.
+ */
 const char *aws_config_setting(const struct aws_config *config, const char *profile,
                                const char *key);
 
-/* Like ini_find_colon, for a profile in both files. */
-const char *aws_config_find_colon(const struct aws_config *config, const char *profile,
-                                  const char *const *keys);
+/* Like aws_config_setting, but returns "" for a line with an empty value. */
+const char *aws_config_line(const struct aws_config *config, const char *profile, const char *key);
 
 /* Returns a property of the section [KIND NAME], such as [sso-session x], or NULL. */
 const char *aws_config_section(const struct aws_config *config, const char *kind, const char *name,
@@ -63,6 +63,7 @@ const char *aws_config_names(const struct aws_config *config);
 /* Returns a clause that names the files that were skipped as unreadable, and the cause. It belongs
  * in every message about something that they might contain. Returns NULL if there are none, or if
  * config is NULL. */
+enum { AWS_SKIPPED_SIZE = 320 };
 const char *aws_config_skipped(const struct aws_config *config);
 
 #endif

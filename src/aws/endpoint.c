@@ -11,6 +11,7 @@
 #include "aws/credentials.h"
 #include "base/array.h"
 #include "base/status.h"
+#include "base/text.h"
 #include "conventions/option_names.h"
 #include "wire/arn.h"
 
@@ -28,6 +29,23 @@ static const struct {
 
 /* The longest URL has an account, a region, and a domain of 29 characters. */
 enum { ENDPOINT_SIZE_MAX = 160 };
+
+/* The AWS CLI refuses this too (_get_services_config in botocore/configprovider.py). */
+static ddblock_status check_services(const struct lookup *lookup, ddblock_error *error)
+{
+    const char *name = aws_config_setting(lookup->config, lookup->profile, "services");
+    char near_miss[AWS_NEAR_MISS_SIZE];
+    char escaped[96];
+
+    if (name == NULL || aws_config_has_section(lookup->config, "services", name)) {
+        return DDBLOCK_OK;
+    }
+    return status_set(error, DDBLOCK_INVALID,
+                      "the profile names [services %s], which does not exist%s; add that section, "
+                      "or remove the line",
+                      text_escape(escaped, sizeof(escaped), bytes_from_string(name)),
+                      aws_config_near_miss(lookup->config, "services", name, near_miss));
+}
 
 static ddblock_status find_configured(const struct lookup *lookup, enum endpoint_service service,
                                       struct found *ret_found, ddblock_error *error)
@@ -54,9 +72,12 @@ static ddblock_status find_configured(const struct lookup *lookup, enum endpoint
         found = (struct found){
             aws_config_endpoint(lookup->config, lookup->profile, services[service].name),
             "endpoint_url of the profile"};
+        status = check_services(lookup, error);
     }
-    *ret_found = found;
-    return DDBLOCK_OK;
+    if (status == DDBLOCK_OK) {
+        *ret_found = found;
+    }
+    return status;
 }
 
 static ddblock_status find_account_mode(const struct lookup *lookup,

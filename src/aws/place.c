@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "aws/profile_warnings.h"
+#include "aws/profile_check.h"
 #include "aws/table_arn.h"
 #include "base/status.h"
 #include "base/text.h"
@@ -101,7 +101,9 @@ ddblock_status aws_place_find(const struct aws_settings *settings, struct aws_pl
     ddblock_status status = lookup_open(settings, &lookup, error);
 
     if (status == DDBLOCK_OK) {
-        profile_warnings_log(&lookup); /* first, since a warning may explain the next error */
+        status = profile_check(&lookup, error);
+    }
+    if (status == DDBLOCK_OK) {
         status = find_endpoint(&place, &lookup, error);
     }
     if (status == DDBLOCK_OK) {
@@ -109,6 +111,10 @@ ddblock_status aws_place_find(const struct aws_settings *settings, struct aws_pl
     }
     if (status == DDBLOCK_OK) {
         status = find_tries(&place, &lookup, error);
+    }
+    if (aws_config_skipped(lookup.config) != NULL) {
+        text_copy(place.skipped, sizeof(place.skipped),
+                  bytes_from_string(aws_config_skipped(lookup.config)));
     }
     lookup_close(&lookup);
     if (status == DDBLOCK_OK) {

@@ -13,11 +13,11 @@ struct aws_place {
     char account_id[CREDENTIALS_ACCOUNT_SIZE + 1]; /* from the table's ARN, or "" */
     char *endpoint_text;                           /* owns the text of endpoint.configured */
     char *ca_file;                                 /* NULL: the system's CA file */
-    uint32_t tries; /* AWS_MAX_ATTEMPTS, max_attempts of the profile; 0: not set */
+    uint32_t tries;                 /* AWS_MAX_ATTEMPTS, max_attempts of the profile; 0: not set */
+    char skipped[AWS_SKIPPED_SIZE]; /* the clause of aws_config_skipped, or "" */
 };
 
-/* Finds the settings in the options, the environment and AWS's shared files, and logs the
- * warnings of profile_warnings.h.
+/* Finds the settings in the options, the environment and AWS's shared files.
  *
  * Returns DDBLOCK_INVALID with a sentence that names the setting; DDBLOCK_NO_MEMORY. */
 ddblock_status aws_place_find(const struct aws_settings *settings, struct aws_place *ret_place,

@@ -203,19 +203,20 @@ static bool has_blank(struct bytes text)
 
 static void read_property(struct parser *parser, struct bytes line)
 {
-    /* The AWS CLI splits at the first "=" or ":" (OPTCRE in Python's configparser). We prefer "=",
-     * since obeying a line that earlier releases ignore could move a program's locks. */
-    char separator = memchr(line.data, '=', line.size) != NULL ? '=' : ':';
     struct property property = {.section = parser->section};
     struct bytes key;
     struct bytes value;
+    bool by_colon;
 
     if (parser->section == 0) {
         parser->mistake = "comes before the first section, for example \"[default]\"";
         return;
     }
-    /* A blank within the key suggests a forgotten "=", as in "role_arn arn:aws:iam::...". */
-    if (!split(line, separator, &key, &value) || (separator == ':' && has_blank(key))) {
+    /* The AWS CLI splits at the first "=" or ":" (OPTCRE in Python's configparser). But a blank
+     * within the key suggests a forgotten "=", as in "role_arn arn:aws:iam::...". */
+    by_colon = split(line, ':', &key, &value) && !has_blank(key) &&
+               memchr(key.data, '=', key.size) == NULL;
+    if (!by_colon && !split(line, '=', &key, &value)) {
         parser->mistake = "is neither a section, \"[name]\", nor a property, \"key = value\"";
         return;
     }
@@ -348,27 +349,6 @@ const char *ini_get(const struct ini *ini, const char *section, const char *key,
             strcasecmp(string_at(ini, property->key), key) == 0 &&
             strcasecmp(string_at(ini, property->subkey), subkey != NULL ? subkey : "") == 0) {
             return string_at(ini, property->value);
-        }
-    }
-    return NULL;
-}
-
-const char *ini_find_colon(const struct ini *ini, const char *section, const char *const *keys)
-{
-    for (size_t i = 0; ini != NULL && i < ini->count; i++) {
-        const char *text = string_at(ini, ini->properties[i].key);
-        struct bytes before;
-        struct bytes after;
-
-        if (strcmp(string_at(ini, ini->properties[i].section), section) != 0 ||
-            !split(bytes_from_string(text), ':', &before, &after)) {
-            continue;
-        }
-        for (const char *const *key = keys; *key != NULL; key++) {
-            if (before.size == strlen(*key) &&
-                strncasecmp((const char *)before.data, *key, before.size) == 0) {
-                return *key;
-            }
         }
     }
     return NULL;

@@ -42,8 +42,4 @@ const char *ini_find_alike(const struct ini *ini, const char *section);
 const char *ini_get(const struct ini *ini, const char *section, const char *key,
                     const char *subkey);
 
-/* Finds a line such as "key: a=b", which is split at its "=" and so does not set that key. keys
- * ends with NULL. Returns the member of keys with which the first such line begins, or NULL. */
-const char *ini_find_colon(const struct ini *ini, const char *section, const char *const *keys);
-
 #endif

@@ -239,7 +239,7 @@ named() {
 }
 
 @test "documents and code have the same variables" {
-    # These two are in the texts to say that they are not looked at.
-    diff <(named '\bAWS_[A-Z0-9_]+[A-Z0-9]\b' | grep -vxE 'AWS_DEFAULT_PROFILE|AWS_RETRY_MODE') \
+    # This one is in the texts to say that it is not looked at.
+    diff <(named '\bAWS_[A-Z0-9_]+[A-Z0-9]\b' | grep -vx AWS_RETRY_MODE) \
         <(grep -rhoE '"AWS_[A-Z0-9_]+[A-Z0-9]"' "$ROOT/src" | tr -d '"' | sort -u)
 }

@@ -6,7 +6,6 @@
 const assert = require("assert");
 const { once } = require("events");
 const fs = require("fs");
-const http = require("http");
 const net = require("net");
 const os = require("os");
 const path = require("path");
@@ -104,24 +103,6 @@ with second.lock("job"):
         held.release()
     except ddblock.Error:
         print("holder:", second.show("job").owner)`;
-
-/* Returns what a run says with the first of these AWS configuration files, and checks that it is silent with the second. */
-async function withProfile(table, t, broken, corrected, more = {})
-{
-    const directory = fs.mkdtempSync(path.join(os.tmpdir(), "profile-"));
-    const variables = { AWS_CONFIG_FILE: path.join(directory, "config"), AWS_PROFILE: "work", ...more };
-
-    t.after(() => fs.rmSync(directory, { recursive: true }));
-    fs.writeFileSync(variables.AWS_CONFIG_FILE, broken);
-    const output = await table.says("run job -- echo ran", variables);
-
-    assert.match(output, /^ran$/m);
-    fs.writeFileSync(variables.AWS_CONFIG_FILE, corrected);
-    assert.strictEqual(await table.says("run job -- echo ran", variables), "ran\n");
-    return output;
-}
-
-const WORK = "[profile work]\n";
 
 /* Each returns what was printed. Its key is a part of the message. */
 const TROUBLES = {
@@ -424,25 +405,6 @@ const TROUBLES = {
         assert.match(await table.says("run job -- echo ran", keys), /^ran$/m);
         return output;
     },
-    "continues without a profile": (table, t) => withProfile(table, t, "[profile wrok]\n", WORK),
-    async "has sso_account_id"(table, t)
-    {
-        const Expiration = new Date(Date.now() + 3600000).toISOString();
-        const role = JSON.stringify({ AccessKeyId: table.key, SecretAccessKey: "s", Token: "t", Expiration });
-        const pod = http.createServer((_, response) => response.end(role)).listen(0, "127.0.0.1");
-
-        t.after(() => pod.close());
-        await once(pod, "listening");
-        return withProfile(table, t, `${WORK}sso_account_id = 111122223333\n`, WORK, {
-            AWS_ACCESS_KEY_ID: "",
-            AWS_SECRET_ACCESS_KEY: "",
-            AWS_CONTAINER_CREDENTIALS_FULL_URI: `http://127.0.0.1:${pod.address().port}/`
-        });
-    },
-    "names [services": (table, t) =>
-        withProfile(table, t, `${WORK}services = locl\n[services local]\n`, `${WORK}services = local\n[services local]\n`),
-    "that ddblock ignores": (table, t) =>
-        withProfile(table, t, `${WORK}credential_process: tool --role=dev\n`, `${WORK}credential_process = tool --role=dev\n`),
     async "have fallen"(table)
     {
         const state = fs.mkdtempSync(path.join(os.tmpdir(), "state-"));

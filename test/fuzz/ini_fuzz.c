@@ -44,21 +44,15 @@ static void check_indented_secret(struct bytes input)
     ini_destroy(ini);
 }
 
-/* In a line without "=", a colon means the same. In any other, it is reported and sets nothing. */
+/* A colon means the same as "=". */
 static void check_colon(struct bytes line)
 {
-    static const char *const keys[] = {"k", NULL};
     struct ini *equals = parse_between("[s]\nk=", line, "");
     struct ini *colon = parse_between("[s]\nk:", line, "");
     const char *value = ini_get(colon, "s", "k", NULL);
 
     assert((equals == NULL) == (colon == NULL));
-    if (colon != NULL && has_any(line, "=")) {
-        assert(value == NULL && ini_find_colon(colon, "s", keys) == keys[0]);
-    } else if (colon != NULL) {
-        assert(strcmp(value, ini_get(equals, "s", "k", NULL)) == 0);
-        assert(ini_find_colon(colon, "s", keys) == NULL);
-    }
+    assert(colon == NULL || strcmp(value, ini_get(equals, "s", "k", NULL)) == 0);
     ini_destroy(equals);
     ini_destroy(colon);
 }
@@ -86,7 +80,6 @@ static void check_comment_after_header(struct bytes line)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    static const char *const keys[] = {"region", "aws_session_token", NULL};
     struct bytes input = bytes_from(data, size);
     const uint8_t *end = size > 0 ? memchr(data, '\n', size) : NULL;
     struct bytes first_line = bytes_from(data, end != NULL ? (size_t)(end - data) : size);
@@ -97,7 +90,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         (void)ini_has_section(ini, "profile x");
         (void)ini_get(ini, "default", "aws_access_key_id", NULL);
         (void)ini_get(ini, "services x", "dynamodb", "endpoint_url");
-        (void)ini_find_colon(ini, "default", keys);
     }
     ini_destroy(ini);
     check_indented_secret(input);

@@ -4,7 +4,6 @@
 
 const assert = require("assert");
 const { once } = require("events");
-const fs = require("fs");
 const path = require("path");
 const test = require("node:test");
 const { Worker } = require("worker_threads");
@@ -181,23 +180,18 @@ for (const [kind, environment] of Object.entries({ "the process": () => REAL, "a
     });
 }
 
-inShell("a broken profile causes one warning, unless the program has its own settings", async ({ ddblock, shell, testUrl, expect }) =>
+inShell("a missing profile is refused, unless the program has its own settings", async ({ ddblock, testUrl, expect }) =>
 {
     const credentials = { accessKeyId: "own", secretAccessKey: "made-up" };
 
-    /* The library also warns that others can read this file, but the package does not pass that on. */
-    fs.writeFileSync(path.join(shell.HOME, ".aws", "credentials"), "");
-    fs.chmodSync(path.join(shell.HOME, ".aws", "credentials"), 0o644);
     Object.assign(REAL, OWN, { AWS_ENDPOINT_URL: testUrl, AWS_PROFILE: "admn" });
     await useTable(ddblock, { credentials });
     await useTable(ddblock, new DynamoDB({ credentials }));
     expect(AS_THE_TEST);
     await useTable(ddblock, { profile: "admin" });
     expect("test admin eu-west-1");
-    await useTable(ddblock);
-    await useTable(ddblock, { region: "eu-west-1" });
-    expect(AS_THE_TEST, "the profile \"admn\" (AWS_PROFILE) is not in ~/.aws/config or ~/.aws/credentials; ddblock continues " +
-        "without a profile, and may reach another account or endpoint");
+    await assert.rejects(useTable(ddblock), /"admn" \(AWS_PROFILE\) is not in .*; correct AWS_PROFILE, or unset it/);
+    expect("");
 });
 
 support.mustEnd();

@@ -35,11 +35,6 @@ SOURCES = {
         "[profile default]\n{command}[default]\ncredential_process = no-such-program\n",
         "COMMAND",
     ),
-    "a role, and AWS_DEFAULT_PROFILE": (
-        {"AWS_DEFAULT_PROFILE": "nobody"},
-        ASSUMED + keys("BASE"),
-        "ROLEBASE",
-    ),
     "SSO": ({}, SSO, "SSO"),
     "an instance": (
         {"AWS_EC2_METADATA_DISABLED": "false", "AWS_EC2_METADATA_SERVICE_ENDPOINT": "{url}"},
@@ -99,8 +94,10 @@ def test_sts_gets_the_settings_of_a_role_and_the_token_of_its_source(home, dynam
         (ASSUMED + keys("BASE"), None, "UNAVAILABLE"),
         ("[default]\ncredential_process = no-such-program\n", 200, "NO_CREDENTIALS"),
         (SSO.replace("work", "logged-out"), 200, "NO_CREDENTIALS"),
+        ("[default]\naws_access_key_id =\n", 200, "NO_CREDENTIALS"),
+        ("[default]\nsso_account_id = 111122223333\n", 200, "NO_CREDENTIALS"),
     ],
-    ids=["denied", "down", "silent", "no command", "logged out"],
+    ids=["denied", "down", "silent", "no command", "logged out", "empty key", "half of SSO"],
 )
 def test_a_source_that_fails_is_not_replaced_by_the_next(
     config, status, expected, home, dynamodb, services, monkeypatch

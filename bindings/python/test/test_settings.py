@@ -1,12 +1,10 @@
 """The same settings name the same table in both builds of the library."""
 
 import os
-import uuid
 
 import boto3
 import pytest
 from aws_files import command, configure, keys, show
-from support import eventually
 
 import ddblock
 
@@ -25,7 +23,9 @@ TABLES = {
     "as Notepad saves it": ({}, "\ufeff" + BOTH.replace("\n", "\r\n"), "A eu-west-1 USUAL"),
     "AWS_PROFILE": ({"AWS_PROFILE": "other"}, BOTH, "B us-west-2 OTHER"),
     "an empty AWS_PROFILE": ({"AWS_PROFILE": ""}, BOTH, "A eu-west-1 USUAL"),
-    "AWS_DEFAULT_PROFILE": ({"AWS_DEFAULT_PROFILE": "other"}, BOTH, "A eu-west-1 USUAL"),
+    "AWS_DEFAULT_PROFILE": ({"AWS_DEFAULT_PROFILE": "other"}, BOTH, "refused"),
+    "a missing profile, and keys": ({"AWS_PROFILE": "nobody", **KEY_VARIABLES}, BOTH, "refused"),
+    "an unexpanded path": ({"AWS_SHARED_CREDENTIALS_FILE": "$NO_SUCH/keys"}, BOTH, "refused"),
     "a missing profile": ({"AWS_PROFILE": "nobody"}, BOTH, "refused"),
     "keys in variables": ({"AWS_PROFILE": "other", **KEY_VARIABLES}, BOTH, "B us-west-2 VARIABLE"),
     "the option profile": ({"profile": "other", **KEY_VARIABLES}, BOTH, "B us-west-2 OTHER"),
@@ -35,8 +35,9 @@ TABLES = {
         "[default]\n" + PLACE + keys("USUAL") + "{command}",
         "A eu-west-1 USUAL",
     ),
-    "a command, and AWS_DEFAULT_PROFILE": (
-        {"AWS_DEFAULT_PROFILE": "other"},
+    "a command on two lines": ({}, "[default]\n" + PLACE + "{command}  more\n", "refused"),
+    "a command in the option's profile, and AWS_DEFAULT_PROFILE": (
+        {"profile": "default", "AWS_DEFAULT_PROFILE": "other"},
         "[default]\n" + PLACE + "{command}[profile other]\n" + OTHER,
         "A eu-west-1 COMMAND",
     ),
@@ -123,31 +124,13 @@ def test_which_endpoint_of_aws(table, variables, host, monkeypatch, caplog):
     assert f"keys from the environment, for https://{host}" in caplog.messages
 
 
-def test_a_store_warns_once_of_a_broken_profile(home, monkeypatch, caplog):
-    configure(home, "[profile emulator]\n")
-    for name, value in {"AWS_PROFILE": "emulatr", **KEY_VARIABLES}.items():
-        monkeypatch.setenv(name, value)
-    endpoint = os.environ["DDBLOCK_TEST_DYNAMODB_ENDPOINT"]
-    store = ddblock.dynamodb(f"python_{uuid.uuid4().hex}", endpoint=endpoint)
-    for _ in range(2):
-        with store:
-            store.create_table(if_not_exists=True)
-    (warning,) = caplog.messages
-    assert warning.startswith('the profile "emulatr" (AWS_PROFILE) is not in ')
-
-    with pytest.raises(ddblock.Error, match="no region"):
-        show()
-    # A store that fails to open logs in the background.
-    eventually(lambda: len(caplog.messages) > 1)
-    assert caplog.messages == [warning, warning]
-
-
-def test_a_session_causes_no_warning_about_the_profile(home, dynamodb, caplog):
-    configure(home, "[default]\nservices = missing\n" + keys("USUAL"))
+def test_a_session_decides_between_the_variables_for_a_profile(home, dynamodb, monkeypatch):
+    configure(home, "[default]\n" + keys("USUAL") + "[profile other]\n" + keys("OTHER"))
+    monkeypatch.setenv("AWS_DEFAULT_PROFILE", "other")
+    with pytest.raises(ddblock.Error, match="unset AWS_DEFAULT_PROFILE"):
+        show(endpoint=dynamodb.url)
     show(endpoint=dynamodb.url, session=boto3.Session())
-    assert caplog.messages == []
-    show(endpoint=dynamodb.url)
-    assert "[services missing]" in caplog.text
+    assert [key for key, _, _ in dynamodb.signers] == ["OTHER"]
 
 
 def test_an_error_does_not_quote_an_indented_secret(home):

@@ -12,10 +12,10 @@
 #include "aws/credentials/process.h"
 #include "aws/credentials/sso.h"
 #include "aws/credentials/sts.h"
+#include "aws/profile_check.h"
 #include "base/array.h"
 #include "base/status.h"
 #include "base/text.h"
-#include "conventions/option_names.h"
 
 enum {
     DEPTH_MAX = 8,         /* roles in a chain; two are common */
@@ -252,6 +252,44 @@ static bool uses_sso(const struct profile_link *step)
             say(step, "credential_process") == NULL);
 }
 
+/* Refuses a profile that gives no credentials, but has a line that was meant to, since the next
+ * source may belong to another account. */
+static ddblock_status check_leftovers(const struct profile_link *step, ddblock_error *error)
+{
+    static const char *const keys[] = {
+        "aws_access_key_id",  "aws_secret_access_key", "role_arn",    "web_identity_token_file",
+        "credential_process", "login_session",         "sso_session", "sso_start_url",
+        "sso_account_id",     "sso_role_name",
+    };
+
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+        const char *value = aws_config_line(step->lookup.config, step->lookup.profile, keys[i]);
+
+        /* With a value, all but the last two keys would have chosen a source. */
+        if (value != NULL) {
+            return status_set(error, DDBLOCK_NO_CREDENTIALS,
+                              value[0] == '\0' ? "%s has no value for %s; write it on the same "
+                                                 "line, or remove the line"
+                                               : "%s has %s but neither sso_session nor "
+                                                 "sso_start_url; add one, or remove the line",
+                              step->source, keys[i]);
+        }
+    }
+    if (say(step, "export AWS_ACCESS_KEY_ID") != NULL) {
+        return status_set(error, DDBLOCK_NO_CREDENTIALS,
+                          "%s has shell commands; remove the word export from them", step->source);
+    }
+    return DDBLOCK_OK;
+}
+
+/* True if botocore would use the environment's web identity without looking for the profile's
+ * credentials (create_credential_resolver in botocore/credentials.py). That is our next source. */
+static bool has_web_identity(const struct aws_settings *settings)
+{
+    return settings->options.profile == NULL &&
+           environment_get(&settings->environment, "AWS_WEB_IDENTITY_TOKEN_FILE") != NULL;
+}
+
 /* Gets the credentials of a profile with neither a role nor static credentials. */
 static enum credentials_answer get_other(const struct profile_link *step,
                                          struct credentials **ret_credentials, ddblock_error *error)
@@ -271,10 +309,10 @@ static enum credentials_answer get_other(const struct profile_link *step,
         return answer_of(
             credentials_login_get(&step->lookup, step->source, ret_credentials, error));
     }
-    (void)status_set(error, DDBLOCK_NO_CREDENTIALS, "%s has none%s", step->source,
-                     say(step, "export AWS_ACCESS_KEY_ID") != NULL
-                         ? ", only shell commands: remove the word export from them"
-                         : "");
+    if (!has_web_identity(step->lookup.settings) && check_leftovers(step, error) != DDBLOCK_OK) {
+        return CREDENTIALS_FAILED;
+    }
+    (void)status_set(error, DDBLOCK_NO_CREDENTIALS, "%s has none", step->source);
     return CREDENTIALS_ABSENT;
 }
 
@@ -298,15 +336,10 @@ static enum credentials_answer resolve(const struct profile_link *step,
 static enum credentials_answer no_profile(const struct profile_link *step, ddblock_error *error)
 {
     const struct aws_settings *settings = step->lookup.settings;
-    bool option = settings->options.profile != NULL;
-    bool named = option || environment_get(&settings->environment, "AWS_PROFILE") != NULL;
-    const char *from = option ? option_name(OPTION_PHRASE "profile") : named ? "AWS_PROFILE" : "";
-    char near_miss[AWS_NEAR_MISS_SIZE];
+    bool named = settings->options.profile != NULL ||
+                 environment_get(&settings->environment, "AWS_PROFILE") != NULL;
 
-    (void)status_set(
-        error, DDBLOCK_NO_CREDENTIALS, "%s%s%s%s is not in %s%s", step->source, named ? " (" : "",
-        from, named ? ")" : "", aws_config_names(step->lookup.config),
-        aws_config_near_miss(step->lookup.config, "profile", step->lookup.profile, near_miss));
+    (void)profile_report_missing(&step->lookup, DDBLOCK_NO_CREDENTIALS, error);
     return named ? CREDENTIALS_FAILED : CREDENTIALS_ABSENT;
 }
 

@@ -71,15 +71,15 @@ TEST(brackets_in_a_name)
     expect_wrong("[a]\rk = v\r[b]\r", "line 1 is not a complete section header, \"[name]\"");
 }
 
-TEST(a_colon_separates_only_in_a_line_without_an_equals_sign)
+TEST(the_first_colon_or_equals_sign_separates)
 {
     expect("[s]\nk: v\n", "s", "k", NULL, "v");
     expect("\xEF\xBB\xBF[s]\r\nK :http://a:1 # c\r\n", "s", "k", NULL, "http://a:1");
     expect("[s]\nk: a\n b: c\n", "s", "k", NULL, "a\n...");
     expect("[s]\nk:\n  l = v\n", "s", "k", "l", "v");
     expect("[s]\nk = a:b\n", "s", "k", NULL, "a:b");
-    expect("[s]\nk: a=b\n", "s", "k", NULL, NULL);
-    expect("[s]\nk: a=b\n", "s", "k: a", NULL, "b");
+    expect("[s]\nk: a=b\n", "s", "k", NULL, "a=b");
+    expect("[s]\nk=a:b\n", "s", "k", NULL, "a:b");
     expect_wrong("[s]\n: secret\n",
                  "line 2 is neither a section, \"[name]\", nor a property, \"key = value\"");
     expect_wrong("[s]\nk =\n  l: v\n", "line 3 is not a nested property, \"key = value\"");
