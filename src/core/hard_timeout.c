@@ -10,9 +10,6 @@ enum { LAST_REPLY_MS_MAX = 250 };
  * may need that long for a request. */
 enum { AFTER_PAUSE_MS = 500 };
 
-/* The least time between two looks at the acquisition that is first in the wait list. */
-enum { LOOK_AHEAD_MS_MIN = 2 };
-
 static struct instant before(struct instant instant, struct duration duration)
 {
     return instant_is_never(instant) ? instant : (struct instant){instant.ns - duration.ns};
@@ -51,6 +48,13 @@ struct instant hard_timeout_take_overs_end(const struct machine *machine)
     return machine->seen_is_pause ? end : before(end, machine->config.settle);
 }
 
+/* This is after the end of the waits, when a request that the store could not send fails with its
+ * cause. So calls that began together all learn that cause. */
+struct instant hard_timeout_last_look_at(const struct machine *machine)
+{
+    return halfway(machine->params.hard_timeout.waits_end, machine->params.hard_timeout.end);
+}
+
 /* A request fails early if it cannot be sent, so that the result can say why. Once it is sent, it
  * keeps the usual time for its reply: if we released the lock sooner, a slow write could be applied
  * after its release, and leave the lock held. */
@@ -65,51 +69,6 @@ void hard_timeout_limit_request(const struct step *step, struct request *request
     soonest = halfway(step->event->now, hard->end);
     request->park_until = instant_before(soonest, hard->waits_end) ? hard->waits_end : soonest;
     request->hard_timeout_at = hard->end;
-}
-
-/* ------------------------------------------------------------------ in a wait list */
-
-/* True if the machine keeps others waiting only because it waits for the store. */
-static bool awaits_store(const struct machine *machine)
-{
-    if (machine->acquire.reported_early) {
-        return true; /* whatever it saw before is out of date */
-    }
-    if (state_is_holding(machine->state)) {
-        return machine->release.giving_back;
-    }
-    if (machine_last_saw_busy(machine)) {
-        return machine->slots.leftover != 0;
-    }
-    return machine->under_way != REQUEST_NONE || machine->failures > 0;
-}
-
-/* This is after the end of the waits, when a request that the store could not send fails with its
- * cause. So calls that began together all learn that cause. */
-static struct instant last_look_at(const struct machine *machine)
-{
-    return halfway(machine->params.hard_timeout.waits_end, machine->params.hard_timeout.end);
-}
-
-ddblock_status hard_timeout_outage(const struct machine *machine, const struct machine *first,
-                                   bool was_busy, struct instant now)
-{
-    ddblock_status outage = machine_outage(first);
-
-    if (outage != DDBLOCK_OK || was_busy || !awaits_store(first)) {
-        return outage;
-    }
-    return instant_before(now, last_look_at(machine)) ? DDBLOCK_PENDING : DDBLOCK_UNAVAILABLE;
-}
-
-struct instant hard_timeout_look_again_at(const struct step *step)
-{
-    const struct machine *machine = step->machine;
-    struct duration waited = instant_until(machine->acquire.timeout_at, step->event->now);
-    struct duration delay =
-        duration_max(duration_scale(waited, 1, 4), duration_from_ms(LOOK_AHEAD_MS_MIN));
-
-    return instant_min(instant_add(step->event->now, delay), last_look_at(machine));
 }
 
 /* ------------------------------------------------------------------ the result */

@@ -42,11 +42,4 @@ bool machine_is_cleaning_up(const struct machine *machine);
 /* True if the machine may leave a fail-closed lock held that the program does not hold. */
 bool machine_may_stay_held(const struct machine *machine);
 
-/* Replaces machine_outage for an acquisition with a hard timeout, whose wait is over while it is in
- * a wait list behind `first`. was_busy says that the list has recently found the lock busy. Returns
- * DDBLOCK_OK if the lock is busy, a failure if the store holds up `first`, or DDBLOCK_PENDING if
- * there is still time to find out. */
-ddblock_status hard_timeout_outage(const struct machine *machine, const struct machine *first,
-                                   bool was_busy, struct instant now);
-
 #endif

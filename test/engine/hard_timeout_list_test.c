@@ -1,5 +1,5 @@
-/* hard_timeout_list_test.c - what an acquisition with a hard timeout reports after, or behind,
- * other calls of the same client. */
+/* hard_timeout_list_test.c - what an acquisition reports after, or behind, other calls of the same
+ * client, with a hard timeout and without one. */
 #include "engine/hard_timeout_case.h"
 
 CASE(concurrent_calls_report_an_outage_and_never_a_busy_lock)
@@ -207,6 +207,69 @@ CASE(another_calls_pause_does_not_cost_a_free_lock)
     assert_int_equal(expect_result(call_with(within(100, DDBLOCK_AUTO)), answers, DDBLOCK_OK, NULL),
                      0);
     (void)expect_result(pausing, answers, DDBLOCK_OK, NULL);
+}
+
+static ddblock_lock *try_once(void)
+{
+    return call_with(within(DDBLOCK_FOREVER, 0));
+}
+
+CASE(a_try_overtakes_a_call_that_only_pauses)
+{
+    ddblock_lock *pausing;
+
+    take_a_long_turn();
+    pausing = call_with(within(DDBLOCK_FOREVER, DDBLOCK_FOREVER));
+    assert_int_equal(expect_result(try_once(), answers, DDBLOCK_OK, NULL), 0);
+    (void)expect_result(pausing, answers, DDBLOCK_OK, NULL);
+}
+
+CASE(a_try_gets_the_lock_after_its_clients_background_release)
+{
+    for (int with_heartbeat = 0; with_heartbeat < 2; with_heartbeat++) {
+        ddblock_lock *first = acquire(f);
+        ddblock_lock *second;
+
+        while (with_heartbeat && f->fake.sent_count == 0) {
+            pass(1, stalls);
+        }
+        (void)ddblock_release_within(first, 0, NULL);
+        second = try_once();
+        pass(30, stalls);
+        (void)expect_result(second, answers_slowly, DDBLOCK_OK, NULL);
+        pass(100, answers);
+    }
+}
+
+CASE(a_try_behind_a_call_without_a_reply_reports_the_outage)
+{
+    ddblock_lock *first = call_with(within(DDBLOCK_FOREVER, DDBLOCK_FOREVER));
+    ddblock_error error = {0};
+
+    assert_int_equal(expect_result(try_once(), stalls, DDBLOCK_UNAVAILABLE, &error), 5000);
+    assert_contains(error.message, "an earlier call of this client");
+    (void)ddblock_release_within(first, 0, NULL);
+}
+
+CASE(a_holder_that_was_seen_before_an_outage_does_not_make_later_calls_busy)
+{
+    static const struct {
+        behaviour store;
+        ddblock_status status;
+    } outages[] = {{throttles, DDBLOCK_THROTTLED}, {stalls, DDBLOCK_UNAVAILABLE}};
+    ddblock_lock *first;
+
+    put_holder(0);
+    f->fake.record.lease_ms = 600000;
+    first = call_with(within(DDBLOCK_FOREVER, DDBLOCK_FOREVER));
+    for (size_t i = 0; i < ARRAY_SIZE(outages); i++) {
+        pass(30000, answers);
+        assert_int_equal(expect_result(try_once(), answers, DDBLOCK_NOT_ACQUIRED, NULL), 0);
+        pass(7000, outages[i].store);
+        (void)expect_result(call(), outages[i].store, outages[i].status, NULL);
+        (void)expect_result(try_once(), outages[i].store, outages[i].status, NULL);
+    }
+    (void)ddblock_release_within(first, 0, NULL);
 }
 
 /* Each of these calls comes first in the wait list with only 100 ms left. */

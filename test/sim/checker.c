@@ -9,6 +9,7 @@ void checker_init(struct checker *checker)
     *checker = (struct checker){0};
     for (int i = 0; i < ACTORS_MAX; i++) {
         checker->disturbed_until_ns[i] = -1;
+        checker->busy_ns[i] = -1;
         checker->stopped_until_ns[i] = INT64_MIN;
     }
 }
@@ -289,6 +290,7 @@ static void pass_over(struct checker *checker)
 bool checker_feed(struct checker *checker, const struct history_event *event)
 {
     check_idle(checker, event);
+    checker_note_evidence(checker, event);
     switch (event->kind) {
     case HISTORY_ACQUIRE:
         begin(checker, event);

@@ -147,6 +147,7 @@ struct checker {
     struct observed observed[ACTORS_MAX][ITEMS_MAX]; /* of the last acquisition of each that was not
                                                  acquired */
     int64_t told_ns[ACTORS_MAX]; /* when each last got an event, or ceased to believe */
+    int64_t busy_ns[ACTORS_MAX]; /* when each last knew the lock to be busy */
     bool calm;
     int64_t calm_ns;
     int64_t round_trip_ns;

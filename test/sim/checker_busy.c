@@ -1,5 +1,6 @@
 /* checker_busy.c - promise 13: a wait that ends on a failed request reports that failure, unless
- * the lock was busy when last seen. And promise 14: a wait does not merely sleep. */
+ * the lock was busy when last seen. And promise 14: a wait does not merely sleep, and reports a
+ * busy lock from a wait list only with evidence. */
 #include "sim/checker_internal.h"
 
 static bool shows_busy(struct checker *checker, const struct history_event *answer)
@@ -31,6 +32,30 @@ void checker_note_busy(struct checker *checker, const struct history_event *answ
         acquisition->busy_items |= item_bit;
     } else if (answer->shown != SHOWN_NOTHING) {
         acquisition->busy_items &= ~item_bit;
+    }
+}
+
+/* True if an acquisition holds the lock, or has seen it busy and has had no failure since. */
+static bool knows_busy(const struct acquisition *acquisition)
+{
+    bool holds = acquisition->confirmed_ns >= 0 && !acquisition->let_go && !acquisition->lost &&
+                 !acquisition->answered && !acquisition->exported && acquisition->releases == 0;
+
+    return holds || (acquisition->waiting && acquisition->busy_items != 0 &&
+                     !acquisition->last_request_failed);
+}
+
+void checker_note_evidence(struct checker *checker, const struct history_event *event)
+{
+    const struct acquisition *acquisition = NULL;
+
+    if (event->acquisition == 0 || event->acquisition > checker->count) {
+        return;
+    }
+    acquisition = checker_acquisition(checker, event->acquisition);
+    if ((knows_busy(acquisition) || event->shown == SHOWN_HELD) &&
+        acquisition->life == checker->lives[acquisition->actor]) {
+        checker->busy_ns[acquisition->actor] = event->at_ns;
     }
 }
 
@@ -66,20 +91,17 @@ static bool slept_too_long(const struct checker *checker, const struct acquisiti
            now_ns - acquisition->last_answer_ns > most_ns + 1000;
 }
 
-/* True if an earlier acquisition of the same client is not over yet. With a hard timeout, a later
- * one may have gone ahead too. */
-static bool may_be_queued(const struct checker *checker, const struct acquisition *own)
+/* True if another acquisition of its client has known the lock to be busy during this wait. */
+static bool has_evidence(const struct checker *checker, const struct acquisition *own)
 {
-    const struct acquisition *end =
-        own->hard_timeout_ns > 0 ? checker->acquisitions + checker->count : own;
+    bool found = checker->busy_ns[own->actor] >= own->started_ns;
 
-    for (const struct acquisition *other = checker->acquisitions; other != end; other++) {
-        if (other != own && other->in_wait_list && other->actor == own->actor &&
-            other->life == own->life && !other->answered && !other->exported) {
-            return true;
-        }
+    for (size_t i = 0; i < checker->count && !found; i++) {
+        const struct acquisition *other = &checker->acquisitions[i];
+
+        found = other->actor == own->actor && other->life == own->life && knows_busy(other);
     }
-    return false;
+    return own->in_wait_list && found;
 }
 
 void check_looked(struct checker *checker, const struct history_event *event)
@@ -89,8 +111,9 @@ void check_looked(struct checker *checker, const struct history_event *event)
     if (event->status != DDBLOCK_NOT_ACQUIRED || acquisition->npm) {
         return;
     }
-    if (acquisition->first_sent_ns < 0 && !may_be_queued(checker, acquisition)) {
-        checker_broken(checker, event, 14, "reported busy, but it has sent no request");
+    if (acquisition->first_sent_ns < 0 && !has_evidence(checker, acquisition)) {
+        checker_broken(checker, event, 14,
+                       "reported busy, but it has sent no request and has no evidence");
     } else if (acquisition->first_sent_ns >= 0 &&
                slept_too_long(checker, acquisition, event->at_ns)) {
         checker_broken(checker, event, 14, "reported busy after it slept until its timeout");

@@ -55,6 +55,7 @@ void check_quiet(struct checker *checker, const struct history_event *event);
 
 /* checker_busy.c */
 void checker_note_busy(struct checker *checker, const struct history_event *answer);
+void checker_note_evidence(struct checker *checker, const struct history_event *event);
 void check_busy(struct checker *checker, const struct history_event *event);
 void check_looked(struct checker *checker, const struct history_event *event);
 

@@ -390,7 +390,7 @@ TEST(promise_13_busy_means_busy)
 
 TEST(promise_14_a_wait_looks_at_the_lock)
 {
-    EXPECT(14, "reported busy, but it has sent no request", ASKS(0, 1),
+    EXPECT(14, "reported busy, but it has sent no request and has no evidence", ASKS(0, 1),
            GIVES_UP(3, 1, DDBLOCK_NOT_ACQUIRED));
     EXPECT(0, "", ASKS_CLOSED(0, 1), IS_REFUSED(0, 1, 11), IS_REFUSED(75, 1, 12),
            GIVES_UP(100, 1, DDBLOCK_NOT_ACQUIRED));

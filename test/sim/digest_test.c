@@ -5,7 +5,7 @@
 #include "sim/world.h"
 
 /* A change to the protocol or the simulator changes this number; the failure shows the new one. */
-#define DIGEST UINT64_C(0x874634e3bbceb432)
+#define DIGEST UINT64_C(0xabd1a2a29a3c4a7e)
 
 enum { SEEDS = 200 };
 

@@ -7,7 +7,10 @@
 #include "base/status.h"
 #include "base/text.h"
 #include "engine/lock/handle.h"
-#include "engine/report/messages.h"
+
+#define NO_REPLY_AHEAD                                                                             \
+    "no reply from the store in time: an earlier call of this client for the same lock is still "  \
+    "waiting for one"
 
 /* A task goes next only if it has time for this many round trips, if any task has. Otherwise, in an
  * overload, each would come first so late that it had to give the lock back. */
@@ -42,19 +45,6 @@ static struct record holder_in_wait_list(struct lock_task *task)
     return first_as_holder;
 }
 
-/* A task in a wait list sends no requests, so it learns of an outage from the first task. This
- * copies that task's status into the event, and its message into this task. */
-static void copy_outage_from_first(struct lock_task *task, struct event *event)
-{
-    const struct lock_task *first = first_in_wait_list(task);
-
-    event->outage = machine_outage(&first->machine);
-    if (event->outage != DDBLOCK_OK && first->failure != NULL) {
-        free(task->failure);
-        task->failure = strdup(first->failure);
-    }
-}
-
 /* Returns the list's news if they say that the lock was busy in the second half of the task's wait,
  * and otherwise NULL. The first task alone would not show that, because it starts without knowing
  * anything, and changes often while many calls want the lock. */
@@ -67,41 +57,46 @@ static const struct wait_list_news *recently_busy(const struct lock_task *task, 
     return news != NULL && instant_before(middle, news->busy_at) ? news : NULL;
 }
 
-/* True if one request has been under way for the whole of the task's wait. Earlier failures then
- * say nothing about that wait. */
-static bool has_hung_throughout(struct lock_task *task, const struct wait_list_news *news)
+/* True if one request has been under way since before the task began. What the list had found
+ * until then says nothing about the task's wait. */
+static bool is_behind_older_request(struct lock_task *task, const struct wait_list_news *news)
 {
-    bool is_older = instant_is_never(news->asked_at) ||
+    bool is_older = news == NULL || instant_is_never(news->asked_at) ||
                     instant_before(news->asked_at, task->machine.acquire.began);
 
-    return first_in_wait_list(task)->machine.under_way != REQUEST_NONE && is_older &&
-           !instant_before(clock_now(), task->machine.params.hard_timeout.waits_end);
+    return first_in_wait_list(task)->machine.under_way != REQUEST_NONE && is_older;
 }
 
-/* Replaces copy_outage_from_first for a task with a hard timeout, which must not call the lock busy
- * just because the first task has had no reply yet. */
+/* A task in a wait list sends no requests, so it learns from the first task whether the lock is
+ * busy. It must not call the lock busy just because that task has had no reply yet. */
 static void find_cause_in_list(struct lock_task *task, struct event *event, struct record *holder)
 {
     const struct lock_task *first = first_in_wait_list(task);
     const struct wait_list_news *busy = recently_busy(task, event->now);
     const struct wait_list_news *news = wait_list_news(task->task.wait_list);
+    bool is_stale = is_behind_older_request(task, news);
+    bool has_hung_throughout =
+        is_stale && !instant_before(event->now, task->machine.params.hard_timeout.waits_end);
+    enum wait_list_evidence evidence = busy != NULL ? EVIDENCE_BUSY
+                                       : is_stale   ? EVIDENCE_STALE
+                                                    : EVIDENCE_NONE;
 
     *holder = holder_in_wait_list(task);
     if (busy != NULL && holder->kind == RECORD_UNKNOWN) {
         *holder = busy->holder;
     }
     event->holder = holder;
-    event->outage = hard_timeout_outage(&task->machine, &first->machine, busy != NULL, event->now);
+    event->outage = wait_listed_result(&task->machine, &first->machine, evidence, event->now);
     if (event->outage == DDBLOCK_OK || event->outage == DDBLOCK_PENDING) {
         return;
     }
     free(task->failure);
-    if (news != NULL && news->failure.status != DDBLOCK_OK && !has_hung_throughout(task, news)) {
+    if (news != NULL && news->failure.status != DDBLOCK_OK && !has_hung_throughout) {
         event->outage = news->failure.status;
         task->failure = strdup(news->failure.message);
     } else {
         event->outage = DDBLOCK_UNAVAILABLE;
-        task->failure = strdup(HARD_TIMEOUT_BEHIND);
+        task->failure = strdup(NO_REPLY_AHEAD);
     }
 }
 
@@ -133,28 +128,26 @@ static void begin_news(struct lock_task *task)
 
 void wait_list_before_step(struct lock_task *task, struct event *event, struct record *holder)
 {
-    bool is_hard = hard_timeout_is_set(&task->machine.params.hard_timeout);
     bool is_listed = task->machine.state == STATE_WAIT_LISTED;
 
     if (event->kind == EVENT_WAIT_LIST) {
         *holder = holder_in_wait_list(task);
         event->holder = holder;
-        if (is_hard && wait_list_news(task->task.wait_list) == NULL) {
+        if (wait_list_news(task->task.wait_list) == NULL) {
             begin_news(task);
         }
-    } else if (event->kind == EVENT_TICK && is_listed && is_hard) {
-        find_cause_in_list(task, event, holder);
     } else if (event->kind == EVENT_TICK && is_listed) {
-        copy_outage_from_first(task, event);
+        find_cause_in_list(task, event, holder);
     } else if (event->kind == EVENT_TICK &&
                !instant_before(event->now, task->task.hard_timeout_at)) {
         recall_holder(task, event);
     }
 }
 
+/* A clean-up counts its failures anew, but has not seen the lock again. */
 static bool sees_holder(const struct machine *machine)
 {
-    return machine->store_has_answered && machine->failures == 0 &&
+    return machine->store_has_answered && machine->failures == 0 && !machine->release.giving_back &&
            machine->acquire.miss == MISS_NONE && machine->slots.leftover == 0 &&
            machine_last_saw_busy(machine);
 }
@@ -174,11 +167,13 @@ void wait_list_after_step(struct lock_task *task, const struct event *event,
 {
     struct wait_list_news *news = wait_list_news(task->task.wait_list);
     const struct machine *machine = &task->machine;
+    /* A release may have to wait for a heartbeat's reply, but the program has let go by then. */
+    bool had_let_go = machine->release.wanted && event->kind != EVENT_RELEASE;
 
     if (news == NULL || task->task.before != NULL) {
         return;
     }
-    if (was_held || sees_holder(machine)) {
+    if ((was_held && !had_let_go) || sees_holder(machine)) {
         news->busy_at = event->now;
         news->holder = machine->seen;
     }

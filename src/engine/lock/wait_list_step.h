@@ -8,8 +8,8 @@
  * With the mutex held. */
 void wait_list_before_step(struct lock_task *task, struct event *event, struct record *holder);
 
-/* These two note what the first task of a list has found, for the tasks with a hard timeout behind
- * it. was_held says whether the program held the lock before the step. */
+/* These two note what the first task of a list has found, for the tasks behind it. was_held says
+ * whether the program held the lock before the step. */
 void wait_list_after_step(struct lock_task *task, const struct event *event,
                           const struct effects *effects, bool was_held);
 void wait_list_note_reply(struct lock_task *task, const struct store_reply *reply);

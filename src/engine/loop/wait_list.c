@@ -12,7 +12,7 @@ struct wait_list {
     uint64_t hash;
     struct task *first;
     struct task *last;
-    struct wait_list_news *news; /* NULL until a task with a hard timeout has had to wait */
+    struct wait_list_news *news; /* NULL until a task has had to wait */
     struct wait_list *next;      /* in its bucket */
 };
 

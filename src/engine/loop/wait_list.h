@@ -11,7 +11,7 @@
 
 struct wait_list;
 
-/* What the tasks that were first in a list have found. Only tasks with a hard timeout need this. */
+/* What the tasks that were first in a list have found. */
 struct wait_list_news {
     struct instant busy_at;     /* when the lock was last known to be busy */
     struct record holder;       /* its holder then; RECORD_UNKNOWN if that was a task of the list */

@@ -1,0 +1,37 @@
+/* wait_listed.h - an acquisition that waits behind another one of the same client, and sends no
+ * requests. docs/protocol.md, "Wait lists". In each function, `first` is the head of its list. */
+#ifndef CORE_WAIT_LISTED_H
+#define CORE_WAIT_LISTED_H
+
+#include "base/time.h"
+#include "ddblock/ddblock.h"
+
+struct machine;
+
+/* What the engine knows about a wait list. */
+enum wait_list_evidence {
+    EVIDENCE_NONE,
+    EVIDENCE_BUSY, /* the list has found the lock busy in the second half of this wait */
+    /* It has not, and the request of its head is older than this wait. So whatever the head saw
+     * before that request is out of date. */
+    EVIDENCE_STALE,
+};
+
+/* Decides what an acquisition does when it times out in a wait list: true if it should try each
+ * slot once instead of giving up. Trying is pointless if the head has found all slots taken. It
+ * also overtakes a head that is only pausing for other processes. */
+bool machine_may_overtake(const struct machine *machine, const struct machine *first);
+
+/* Returns the acquisition's failure if it has used up its tries and the lock was not busy when last
+ * seen, and otherwise DDBLOCK_OK. Acquisitions that time out behind it in the wait list fail
+ * likewise. A single failure does not count, or each isolated fault would fail all of them. Refused
+ * credentials count at once, because all of them would be refused too. */
+ddblock_status machine_outage(const struct machine *machine);
+
+/* Decides the result of an acquisition whose wait is over. Returns DDBLOCK_OK if the lock is known
+ * to be busy, a failure if the store holds up the head, or DDBLOCK_PENDING if there is still time
+ * to find out. */
+ddblock_status wait_listed_result(const struct machine *machine, const struct machine *first,
+                                  enum wait_list_evidence evidence, struct instant now);
+
+#endif
