@@ -207,7 +207,7 @@ TEST(bad_input_sends_nothing)
         {COMMIT, "{\"ClientRequestToken\":1,\"TransactItems\":[{}],\"ClientRequestToken\":2}",
          "no ClientRequestToken"},
     };
-    static const int64_t timeouts_ms[] = {0, -7, 300001, (1LL << 32) + 1000, DDBLOCK_FOREVER};
+    static const int64_t timeouts_ms[] = {300001, (1LL << 32) + 1000, DDBLOCK_FOREVER};
     struct checked_call without_handles = {.json = "{}", .timeout_ms = AUTO};
 
     exchange_case_open(NULL, 1);
@@ -224,6 +224,21 @@ TEST(bad_input_sends_nothing)
     checked_call_expect(&without_handles, DDBLOCK_INVALID, "client is NULL");
     assert_int_equal(ddblock_client_request(fixture.call.client, NULL, "{}", AUTO, NULL, NULL),
                      DDBLOCK_INVALID);
+    exchange_case_close();
+}
+
+TEST(a_timeout_that_has_passed_sends_nothing)
+{
+    static const int64_t timeouts_ms[] = {0, -1, -7, INT64_MIN + 1};
+
+    exchange_case_open(NULL, 1);
+    for (size_t i = 0; i < ARRAY_SIZE(timeouts_ms); i++) {
+        fixture.call.timeout_ms = timeouts_ms[i];
+        exchange_case_expect(WRITE, DDBLOCK_UNAVAILABLE, 0);
+        exchange_case_expect(COMMIT, DDBLOCK_UNAVAILABLE, 0);
+        assert_contains(fixture.call.error.message, "has already passed");
+    }
+    exchange_case_expect_recovery();
     exchange_case_close();
 }
 
