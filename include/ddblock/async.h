@@ -46,8 +46,8 @@ DDBLOCK_API void *ddblock_lock_user(const ddblock_lock *lock);
 
 /* Returns a descriptor that becomes readable when the state, or the holder that the acquisition
  * waits for, may have changed; -1 if there is none. It belongs to the handle: poll it, and call
- * ddblock_lock_fd_clear before you check the state; never read or close it. It does not report what
- * happened before the first call, so check the state once after you get it. */
+ * ddblock_lock_fd_clear before you check the state; never read or close it. It starts
+ * readable, so you cannot miss a change that came before you asked for it. */
 DDBLOCK_API int ddblock_lock_fd(ddblock_lock *lock);
 
 /* Makes the descriptor of ddblock_lock_fd unreadable until the next change. */
