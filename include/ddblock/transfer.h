@@ -28,10 +28,6 @@ extern "C" {
  * Anyone who reads the string can release the lock. Keep it secret, and wipe it after use
  * (explicit_bzero). It may be adopted only once.
  *
- * If the lock is a job's run and is in a table, the job's history can be wrong after the adopted
- * lock is released. Earlier runs can be missing, and a run can also be listed as lost although it
- * ended normally. This does not affect the lock, or which runs count as done.
- *
  * To keep a lock across daemon(3), export it, and close the client and the store. After daemon, and
  * within the lease, open both again with the same options, and call ddblock_lock_adopt.
  *
@@ -50,9 +46,13 @@ DDBLOCK_API ddblock_status ddblock_lock_export(ddblock_lock *lock, char *ret_tex
 DDBLOCK_API ddblock_status ddblock_lock_let_expire(ddblock_lock *lock, ddblock_error *error);
 
 /* Continues to hold a lock that was exported with ddblock_lock_export, with the same token and the
- * rest of its lease. It sends no request: if somebody broke the lock in between, the first
- * heartbeat or the release reports it. The client must have the same kind and lease as the
- * exporting one, and use the same table or file.
+ * rest of its lease. If somebody broke the lock in between, the first heartbeat or the release
+ * reports it. The client must have the same kind and lease as the exporting one, and use the same
+ * table or file.
+ *
+ * The call sends a request only for a job's run: it reads the job's history, and waits for that for
+ * up to a quarter of the remaining lease, but at most 5 s. If the read fails, the lock is adopted
+ * all the same. Its release still records the run, but a table may then lose the earlier ones.
  *
  * Returns DDBLOCK_OK; DDBLOCK_LOST if a fail-open lock's lease has expired, which is always the
  * case after a reboot or in another time namespace (a fail-closed lock has no lease);

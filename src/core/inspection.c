@@ -11,6 +11,9 @@ static void send_request(struct inspection *inspection, const struct event *even
                          struct effects *effects, enum request_kind kind)
 {
     struct request *request = &effects->request;
+    int64_t reply_ms = inspection->reply_ms > 0 && inspection->reply_ms < REPLY_MS_MAX
+                           ? inspection->reply_ms
+                           : REPLY_MS_MAX;
 
     if (!inspection->guid_chosen) {
         inspection->guid = *event->fresh;
@@ -24,7 +27,7 @@ static void send_request(struct inspection *inspection, const struct event *even
     request->observed = inspection->observed;
     request->observed_token = inspection->observed_token;
     request->wall_ms = event->wall_ms;
-    request->give_up_at = instant_add(event->now, duration_from_ms(REPLY_MS_MAX));
+    request->give_up_at = instant_add(event->now, duration_from_ms(reply_ms));
     request->patient_until = instant_add(event->now, duration_from_ms(PATIENT_MS));
     inspection->under_way = kind;
 }

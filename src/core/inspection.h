@@ -13,7 +13,8 @@ struct inspection {
     /* For RAISE, the new token. For BREAK and RESET, the token that the caller has read, which the
      * item must still have. */
     uint64_t observed_token;
-    uint32_t tries; /* the most tries, including the first */
+    uint32_t tries;   /* the most tries, including the first */
+    int64_t reply_ms; /* how long a try waits for its reply; 0: as long as any request */
 
     enum request_kind under_way;
     struct guid guid; /* written by every try, so that we recognise our own write */

@@ -171,6 +171,21 @@ TEST_WITH_EACH(a_reset_forgets_the_job_and_keeps_the_token, in_memory, in_a_file
     assert_int_equal(info.fencing_token, 2);
 }
 
+TEST_WITH_EACH(a_running_job_is_not_reset, in_memory, in_a_file, tear_down)
+{
+    struct fixture *f = *state;
+    ddblock_error error = {0};
+    ddblock_info info;
+
+    run(f, 1);
+    start(f, 0, false);
+    (void)show(f, &info);
+    assert_int_equal(ddblock_reset_job(f->store, &f->id, &info, &error), DDBLOCK_NOT_ACQUIRED);
+    assert_contains(error.message, "the job is running");
+    end(f, 0);
+    assert_int_equal(show(f, NULL).run_count, 2);
+}
+
 TEST_WITH_EACH(wrong_results_and_options_are_refused, in_memory, in_a_file, tear_down)
 {
     struct fixture *f = *state;

@@ -82,7 +82,9 @@ static ddblock_status run(struct engine *engine, struct inspection_task *call, d
     call->task.operations = &operations;
     call->task.owner = ""; /* no inspection writes an owner */
     call->engine = engine;
-    call->inspection.tries = engine->backend->tries;
+    if (call->inspection.tries == 0) {
+        call->inspection.tries = engine->backend->tries;
+    }
     (void)pthread_mutex_lock(&engine->mutex);
     engine_post(engine, &call->task, POST_START);
     while (!call->ended) {
@@ -129,6 +131,20 @@ ddblock_status inspect_show(struct engine *engine, const ddblock_id *id, ddblock
         ret_job->schedule.last_gap_ms = job_log_last_gap_ms(&call.job);
     }
     return status;
+}
+
+bool inspect_job_log(struct engine *engine, const ddblock_id *id, int64_t timeout_ms,
+                     struct job_log *ret_log)
+{
+    struct inspection_task call = {
+        .inspection = {.kind = REQUEST_READ_LATEST, .tries = 1, .reply_ms = timeout_ms},
+    };
+
+    if (timeout_ms <= 0 || run_on(engine, id, &call, NULL) != DDBLOCK_OK) {
+        return false;
+    }
+    *ret_log = call.job;
+    return true;
 }
 
 ddblock_status inspect_list(struct engine *engine, struct page *page, ddblock_error *error)
@@ -227,6 +243,22 @@ static ddblock_status check_no_outcomes(struct engine *engine, const ddblock_id 
                       "runs: the IAM policy must allow jobRun, jobRunBefore, jobRuns and jobToken");
 }
 
+static ddblock_status refuse_during_run(struct engine *engine, const ddblock_id *id,
+                                        ddblock_error *error)
+{
+    struct shown_job shown = {0};
+    ddblock_info info;
+    ddblock_status status = inspect_show(engine, id, &info, &shown, error);
+
+    if (status == DDBLOCK_OK && shown.job.run_count > 0 &&
+        shown.job.runs[0].result == DDBLOCK_RESULT_RUNNING) {
+        return status_set(error, DDBLOCK_NOT_ACQUIRED,
+                          "the job is running, and would record its runs again when it ends; it "
+                          "was not reset");
+    }
+    return status;
+}
+
 ddblock_status inspect_reset(struct engine *engine, const ddblock_id *id, const ddblock_info *shown,
                              ddblock_error *error)
 {
@@ -241,6 +273,11 @@ ddblock_status inspect_reset(struct engine *engine, const ddblock_id *id, const 
     if (engine->backend->no_runs != NULL) {
         return status_set(error, DDBLOCK_INVALID, "runs cannot be reset: %s",
                           engine->backend->no_runs);
+    }
+    /* A run that begins after this read changes the token, so the reset is then refused. */
+    status = refuse_during_run(engine, id, error);
+    if (status != DDBLOCK_OK) {
+        return status;
     }
     status = run_on(engine, id, &call, error);
     if (status == DDBLOCK_NOT_ACQUIRED) {

@@ -24,8 +24,12 @@ bool lock_job_create(struct lock_task *task, enum job_cause cause, int64_t perio
 void lock_job_export(const struct lock_task *task, struct exported_lock *exported);
 
 /* Like lock_job_create, for an adopted lock; does nothing unless the lock belongs to a run. The
- * exported text has no earlier runs, so the release writes only the outcome of this run. */
+ * exported text has no earlier runs, so lock_job_complete has to add them. */
 bool lock_job_adopt(struct lock_task *task, const struct exported_lock *exported);
+
+/* Gives an adopted run the log that was read from its item. Without that, its release writes only
+ * the outcome of this run. */
+void lock_job_complete(struct lock_task *task, struct job_log *stored);
 
 /* Call this after each step of the machine. It remembers the outcomes of runs that the reply
  * contains, and prepares the outcomes that the next request will write. reply may be NULL. With the
