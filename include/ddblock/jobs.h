@@ -20,18 +20,15 @@ extern "C" {
  * number. From then on, acquisitions for the same run end with DDBLOCK_DONE, including those that
  * are waiting. If this function fails, somebody else may do the work again.
  *
- * It also marks a fail-open lock that was acquired without a period or any other option of a job,
- * so a later acquisition of that lock with once_per_ms can be skipped. Release such a lock with
- * ddblock_release instead.
+ * A lock that is not a job's run is only released, so it cannot make a job of the same name skip.
  *
- * If ddblock_release_start or ddblock_client_release_all has already begun the release, this
- * function marks nothing, logs a warning, and returns the outcome of that release.
- *
- * Returns what ddblock_release does. */
+ * Returns what ddblock_release does. The result is also DDBLOCK_LOST if the run could not be marked
+ * because it was not acquired, or because ddblock_release_start or ddblock_client_release_all had
+ * already begun its release. */
 DDBLOCK_API ddblock_status ddblock_release_done(ddblock_lock *lock, ddblock_error *error);
 
-/* Does the same as ddblock_release_start, and marks the work as done, unless the release has
- * already begun. */
+/* Does the same as ddblock_release_start, and marks the work as done. If that comes too late, the
+ * ddblock_release that frees the handle returns DDBLOCK_LOST. */
 DDBLOCK_API void ddblock_release_done_start(ddblock_lock *lock);
 
 /* ------------------------------------------------------------------ results */
@@ -137,13 +134,14 @@ DDBLOCK_API ddblock_status ddblock_show_job(ddblock_store *store, const ddblock_
 DDBLOCK_API const ddblock_job *ddblock_list_job(const ddblock_list *list);
 
 /* Forgets a job: its outcomes, and which periods and run numbers are done. Tokens and the holder
- * stay as they are. This succeeds only if nobody has acquired the lock since it was shown.
+ * stay as they are. This succeeds only if the job is not running, and nobody has acquired the lock
+ * since it was shown.
  *
  * Returns DDBLOCK_OK; DDBLOCK_INVALID if `shown` is not a fail-open lock; DDBLOCK_IN_DOUBT; or what
- * ddblock_show returns. Here DDBLOCK_NOT_ACQUIRED means that somebody has acquired the lock since
- * it was shown: read it again. DDBLOCK_DENIED may also mean a partial reset: the periods and run
- * numbers are forgotten, but an IAM policy denies access to the attributes that hold the
- * outcomes. */
+ * ddblock_show returns. Here DDBLOCK_NOT_ACQUIRED means that the job is running, or that somebody
+ * has acquired the lock since it was shown. DDBLOCK_DENIED may also mean a partial reset: the
+ * periods and run numbers are forgotten, but an IAM policy denies access to the attributes that
+ * hold the outcomes. */
 DDBLOCK_API ddblock_status ddblock_reset_job(ddblock_store *store, const ddblock_id *id,
                                              const ddblock_info *shown, ddblock_error *error);
 

@@ -14,7 +14,6 @@ static atomic_bool left_to_expire;
 static char note[512];
 static char fallen[512];
 static atomic_int given_up;
-static atomic_int unmarked;
 static atomic_int waits;
 static char last_wait[512];
 
@@ -40,10 +39,6 @@ static void on_log(void *user, ddblock_log_level level, const char *message)
     if (level == DDBLOCK_LOG_WARNING &&
         strstr(message, "a was taken over from test, ") == message) {
         given_up++;
-    }
-    if (level == DDBLOCK_LOG_WARNING &&
-        strstr(message, "lock: the run is not marked as done") == message) {
-        unmarked++;
     }
     if (strcmp(message, "lock: left to expire") == 0) {
         left_to_expire = true;
@@ -223,45 +218,6 @@ TEST_WITH(giving_up_while_settling_reports_a_take_over, set_up, tear_down)
 {
     dead_and_busy(*state, "b");
     give_up(*state, 1, 1, 60000);
-}
-
-static ddblock_lock *start_job(struct fixture *f)
-{
-    ddblock_acquire_options options;
-    ddblock_lock *lock = NULL;
-
-    ddblock_acquire_options_init(&options);
-    options.once_per_ms = 3600000;
-    assert_int_equal(ddblock_acquire(f->client, &f->id, &options, &lock, NULL), DDBLOCK_OK);
-    return lock;
-}
-
-TEST_WITH(a_success_after_the_release_has_begun_is_a_warning, set_up, tear_down)
-{
-    struct fixture *f = *state;
-    ddblock_lock *lock;
-
-    f->client = open_client(f->store, DDBLOCK_FAIL_OPEN, 60000, DDBLOCK_AUTO);
-    lock = start_job(f);
-    assert_int_equal(ddblock_client_release_all(f->client, DDBLOCK_FOREVER, NULL), DDBLOCK_OK);
-    assert_int_equal(ddblock_release_done(lock, NULL), DDBLOCK_OK);
-    assert_int_equal(unmarked, 1);
-
-    /* The caller of a function that does not wait may hold the log function's mutex. */
-    lock = start_job(f);
-    ddblock_release_start(lock);
-    ddblock_release_done_start(lock);
-    assert_int_equal(unmarked, 1);
-    assert_int_equal(ddblock_release_done(lock, NULL), DDBLOCK_OK);
-    assert_int_equal(unmarked, 2);
-
-    lock = start_job(f); /* it runs again */
-    ddblock_release_done_start(lock);
-    assert_int_equal(ddblock_release_done(lock, NULL), DDBLOCK_OK);
-    lock = acquire_lock(f->client, &f->id); /* no job, so there is nothing to mark */
-    ddblock_release_start(lock);
-    assert_int_equal(ddblock_release_done(lock, NULL), DDBLOCK_OK);
-    assert_int_equal(unmarked, 2);
 }
 
 static const struct wait_row {

@@ -173,23 +173,44 @@ TEST_WITH(an_adopted_run_records_its_end_and_leaves_earlier_runs, in_memory, tea
 }
 
 /* The last success of any lock can be noted, and is then listed. */
-TEST_WITH(a_plain_lock_can_be_marked_too, in_a_file, tear_down)
+TEST_WITH_EACH(a_plain_lock_cannot_make_a_job_skip, in_memory, in_a_file, tear_down)
 {
     struct fixture *f = *state;
-    const ddblock_list_entry *entry = NULL;
-    ddblock_list *list = NULL;
+    ddblock_acquire_options options = once_per_period();
 
     open_the_client(f);
     assert_int_equal(acquire(f, NULL, NULL), DDBLOCK_OK);
     assert_int_equal(release_done(f), DDBLOCK_OK);
-    assert_int_equal(ddblock_list_open(f->store, NULL, &list, NULL), DDBLOCK_OK);
-    assert_int_equal(ddblock_list_next(list, &entry, NULL), DDBLOCK_OK);
-    assert_true(entry->info.done_unix_ms > 0);
-    assert_int_equal(entry->info.begun_unix_ms, 0);
-    assert_int_equal(ddblock_list_next(list, &entry, NULL), DDBLOCK_OK);
-    assert_null(entry);
-    ddblock_list_close(list);
-    assert_int_equal(acquire(f, NULL, NULL), DDBLOCK_OK); /* which is not asked for */
+    assert_int_equal(acquire(f, &options, NULL), DDBLOCK_OK);
+}
+
+TEST_WITH(a_success_that_cannot_be_marked_fails, in_memory, tear_down)
+{
+    struct fixture *f = *state;
+    ddblock_acquire_options options = once_per_period();
+    ddblock_lock *lock = NULL;
+    ddblock_error error = {0};
+
+    open_the_client(f);
+    assert_int_equal(acquire(f, &options, NULL), DDBLOCK_OK);
+    assert_int_equal(ddblock_client_release_all(f->client, DDBLOCK_FOREVER, NULL), DDBLOCK_OK);
+    assert_int_equal(release_done(f), DDBLOCK_LOST);
+
+    assert_int_equal(ddblock_acquire(f->client, &f->id, &options, &lock, NULL), DDBLOCK_OK);
+    ddblock_release_start(lock);
+    ddblock_release_done_start(lock);
+    assert_int_equal(ddblock_release(lock, &error), DDBLOCK_LOST);
+    assert_contains(error.message, "not marked as done, because the lock's release had already");
+
+    assert_int_equal(acquire(f, &options, NULL), DDBLOCK_OK);
+    options.wait_ms = DDBLOCK_FOREVER;
+    assert_int_equal(ddblock_acquire_start(f->client, &f->id, &options, &lock, NULL), DDBLOCK_OK);
+    assert_int_equal(ddblock_release_done(lock, &error), DDBLOCK_LOST);
+    assert_contains(error.message, "the lock was not acquired");
+
+    ddblock_release_done_start(f->lock); /* in time, so the second call only waits */
+    assert_int_equal(release_done(f), DDBLOCK_OK);
+    assert_int_equal(acquire(f, &options, NULL), DDBLOCK_DONE);
 }
 
 #define EXPECT_INVALID(options, text)                                                              \

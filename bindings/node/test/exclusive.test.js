@@ -31,6 +31,11 @@ async function heldSlots(client, id)
 
 test.before(() => support.createTable("locks"));
 
+test("a writer has no single fence", async t =>
+{
+    await open(t).withLock("fenced", WRITE, lock => assert.throws(() => lock.fence(), { status: "INVALID", message: /use commit/ }));
+});
+
 test("a writer waits for the readers, and has a token for each slot", async t =>
 {
     const client = open(t);

@@ -6,12 +6,30 @@ const test = require("node:test");
 
 const support = require("./support.js");
 const { using } = require("./twins.js");
-const { FailOpen } = require(support.PACKAGE);
+const { FailOpen, memoryStore } = require(support.PACKAGE);
 
 const dynamodb = support.documentClient();
 const OPEN = { dynamodb, lockTable: "locks", partitionKey: "id", leaseDurationMs: 20000 };
 
 test.before(() => support.createTable("locks"));
+
+test("releaseDone fails if it comes too late to mark a job's run", async () =>
+{
+    const after = async (options, first) =>
+    {
+        const client = new FailOpen({ store: memoryStore(), leaseDurationMs: 20000 });
+        const lock = await client.acquireLock("report", options);
+
+        await first(client, lock);
+        await lock.releaseDone();
+    };
+    const unmarked = { code: "LockLost", message: /not marked as done/ };
+
+    await assert.rejects(after({ onceSlot: 1 }, client => client.close()), unmarked);
+    await assert.rejects(after({ onceSlot: 1 }, (_, lock) => lock.release()), unmarked);
+    await after({ onceSlot: 1 }, (_, lock) => lock.releaseDone());
+    await after({}, client => client.close());
+});
 
 test("work is done once in a period", async () =>
 {

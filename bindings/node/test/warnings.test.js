@@ -53,24 +53,6 @@ test("a setting of the SDK and a stray argument are named once, and the acquisit
     assert.match(warnings[1], /must be an object such as \{ signal \}, so this number is ignored/);
 });
 
-test("releaseDone warns only if it comes too late to mark a job's run", async () =>
-{
-    const job = { onceSlot: 1 };
-    const after = (options, first) => warningsOf(async () =>
-    {
-        const client = new FailOpen({ store: memoryStore(), leaseDurationMs: 20000 });
-        const lock = await client.acquireLock("report", options);
-
-        await first(client, lock);
-        await lock.releaseDone();
-    });
-
-    assert.match((await after(job, client => client.close())).join(), /^releaseDone marks nothing, .* 'report' /);
-    assert.match((await after(job, (_, lock) => lock.release())).join(), /^releaseDone marks nothing/);
-    assert.deepStrictEqual(await after(job, (_, lock) => lock.releaseDone()), []);
-    assert.deepStrictEqual(await after({}, client => client.close()), []);
-});
-
 test("an unknown option is refused, with the names of the known ones", async () =>
 {
     const client = new FailOpen({ store: memoryStore(), leaseDurationMs: 20000 });
