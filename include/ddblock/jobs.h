@@ -102,8 +102,8 @@ typedef struct ddblock_job {
      * run_count is 0 but overdue_unix_ms is not, the item is damaged: the job cannot run, or its
      * runs cannot be read. */
     size_t run_count;
-    /* The recorded runs, newest first. If none of the first five succeeded, the sixth is the last
-     * successful run, or the job's first run if the job has never succeeded. */
+    /* The recorded runs, newest first. If no recent run succeeded, the sixth is the last success or
+     * else the job's first run, and the fifth may be the first scheduled run after that one. */
     ddblock_run runs[DDBLOCK_JOB_RUNS];
 } ddblock_job;
 

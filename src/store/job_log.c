@@ -203,9 +203,12 @@ static void parse_schedule(struct bytes text, struct job_log *log)
 
 /* Adds an entry as the oldest one. If the log is full, the entry is dropped, unless the log has no
  * successful run: then the entry replaces the oldest one. So the log keeps the job's latest success
- * or, if there is none, its first run. */
+ * or, if there is none, its first run. It also keeps the first run of a schedule after that one,
+ * because the job has been overdue since that run's deadline, however many failures follow. */
 static void add_oldest(struct job_log *log, const struct job_entry *entry)
 {
+    struct job_entry *oldest = &log->entries[JOB_LOG_MAX - 1];
+
     /* A run that was started by hand may have no period. It then inherits the period of an older
      * run, so that the job's period is still known when the older run leaves the log. */
     for (size_t i = 0; i < log->count; i++) {
@@ -222,7 +225,10 @@ static void add_oldest(struct job_log *log, const struct job_entry *entry)
             return;
         }
     }
-    log->entries[JOB_LOG_MAX - 1] = *entry;
+    if (oldest->cause != JOB_AGAIN && oldest->gaps.after_ms != 0) {
+        oldest[-1] = *oldest;
+    }
+    *oldest = *entry;
 }
 
 void job_log_read(struct job_log *log, struct bytes text)

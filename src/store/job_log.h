@@ -9,11 +9,10 @@
 #include "core/request.h"
 
 enum {
-    /* A log keeps the newest runs, and one older run: the latest success or, if there is none, the
-     * first run. Together they take at most 550 bytes of an item, and usually about 300. Their gaps
-     * (struct job_gaps) and the schedule add about 170. */
-    JOB_LOG_RECENT = 5,
-    JOB_LOG_MAX = JOB_LOG_RECENT + 1,
+    /* A log keeps the newest runs, and up to two older ones that the overdue alarm needs. Together
+     * they take at most 550 bytes of an item, and usually about 300. Their gaps (struct job_gaps)
+     * and the schedule add about 170. */
+    JOB_LOG_MAX = 6,
     JOB_HOST_SIZE_MAX = 31,
     /* The longest line is a schedule: a letter, two numbers, its two texts, four blanks. */
     JOB_LINE_SIZE = 1 + 10 + 17 + JOB_ZONE_SIZE + JOB_EXPRESSION_SIZE + 4,
