@@ -306,7 +306,11 @@ ddblock_status listing_keep_stale(struct listing *listing, ddblock_store *store,
         }
     }
     for (size_t i = 0; i < listing->count; i++) {
-        if (listing->locks[i].stale) {
+        /* A waiter may have taken the lock over while longer leases were watched. */
+        if (listing->locks[i].stale && status == DDBLOCK_OK) {
+            status = read_again(&listing->locks[i], store, error);
+        }
+        if (listing->locks[i].stale && status == DDBLOCK_OK) {
             listing->locks[kept++] = listing->locks[i];
         } else {
             free(listing->locks[i].memory);

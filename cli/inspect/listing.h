@@ -72,8 +72,9 @@ ddblock_status listing_add_job(struct listing *listing, const ddblock_id *id,
                                const struct job_schedule *schedule, ddblock_error *error);
 
 /* Keeps only the stale locks: those whose item does not change for a whole lease. All locks in the
- * listing must be held and fail-open. Each is read again one lease after it was first read. Locks
- * whose lease is longer than patience_ms are not waited for, but counted in *ret_unknown. */
+ * listing must be held and fail-open. Each is read again one lease after it was first read, and a
+ * stale one once more at the end. After a failure, only those that have passed both reads are kept.
+ * Locks whose lease is longer than patience_ms are not waited for, but counted in *ret_unknown. */
 ddblock_status listing_keep_stale(struct listing *listing, ddblock_store *store,
                                   int64_t patience_ms, size_t *ret_unknown, ddblock_error *error);
 
