@@ -3,10 +3,13 @@
 #include "schedule/schedule.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
 #include "base/clock.h"
+#include "base/hash.h"
+#include "output/escape.h"
 #include "output/exit.h"
 #include "schedule/search.h"
 #include "schedule/zone.h"
@@ -125,6 +128,63 @@ ddblock_status schedule_find_run(const char *flag, const char *expression, int64
         describe(&parsed, &visit, &ret_run->schedule);
     }
     return zone_leave(&visit) ? status : status_set(error, DDBLOCK_NO_MEMORY, "out of memory");
+}
+
+/* Hashes a sample of the times that the expression has in that zone. The sample covers the current
+ * year, so that the result does not depend on the season. Each step is a little over a day, so that
+ * it also covers all times of the day. */
+static ddblock_status hash_times(const char *flag, const struct cron_expression *expression,
+                                 const char *zone, int64_t now_unix_ms, uint64_t *ret_hash,
+                                 ddblock_error *error)
+{
+    enum { YEAR_S = 31556952, STEP_S = (24 * 60 + 67) * 60 };
+    int64_t first_s = now_unix_ms / 1000 / YEAR_S * YEAR_S;
+    int64_t time_s = 0;
+    uint64_t hash = HASH_START;
+    struct zone_visit visit;
+    ddblock_status status = zone_enter(&visit, flag, zone, error);
+
+    if (status != DDBLOCK_OK) {
+        return status;
+    }
+    for (int64_t from_s = first_s; from_s < first_s + YEAR_S; from_s += STEP_S) {
+        if (from_s > time_s && !cron_search(expression, from_s, CRON_FORWARD, &time_s)) {
+            break;
+        }
+        hash = hash_mix(hash, &time_s, sizeof(time_s));
+    }
+    *ret_hash = hash;
+    return zone_leave(&visit) ? status : status_set(error, DDBLOCK_NO_MEMORY, "out of memory");
+}
+
+/* cronie starts its jobs in the zone of CRON_TZ (its crontab(5)), while Debian's cron only passes
+ * the variable on. Both look the same to the job, so we must not guess. */
+ddblock_status schedule_check_zone(const char *flag, const char *expression, int64_t now_unix_ms,
+                                   ddblock_error *error)
+{
+    const char *zone = getenv("CRON_TZ");
+    char shown[ESCAPED_SIZE];
+    struct cron_expression parsed;
+    uint64_t here = 0;
+    uint64_t there = 0;
+    ddblock_status status = cron_expression_parse(flag, expression, &parsed, error);
+
+    if (status != DDBLOCK_OK || parsed.zone[0] != '\0' || zone == NULL) {
+        return status;
+    }
+    status = hash_times(flag, &parsed, "", now_unix_ms, &here, error);
+    if (status == DDBLOCK_OK) {
+        status = hash_times(flag, &parsed, zone, now_unix_ms, &there, error);
+    }
+    if (status != DDBLOCK_OK || here == there) {
+        return status;
+    }
+    (void)escape_string(shown, sizeof(shown), zone);
+    return usage_error(error,
+                       "%s: the environment variable CRON_TZ would change these times, but not "
+                       "every cron obeys it. If yours does, begin the expression with CRON_TZ=%s; "
+                       "otherwise name the zone that it uses in the same way",
+                       flag, shown);
 }
 
 /* A scheduled run is stored as a run with a period. Such a run is done if a successful run was due

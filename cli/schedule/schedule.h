@@ -31,6 +31,12 @@ struct scheduled_run {
 ddblock_status schedule_find_run(const char *flag, const char *expression, int64_t now_unix_ms,
                                  struct scheduled_run *ret_run, ddblock_error *error);
 
+/* Refuses an expression that names no zone, if it has other times in the zone of the environment
+ * variable CRON_TZ than in the local one. The conditions and results are those of
+ * schedule_find_run. */
+ddblock_status schedule_check_zone(const char *flag, const char *expression, int64_t now_unix_ms,
+                                   ddblock_error *error);
+
 /* Sets the options so that the acquisition counts as this scheduled run. */
 void schedule_apply(const struct scheduled_run *run, ddblock_acquire_options *options);
 

@@ -228,6 +228,44 @@ TEST_WITH(the_zone_is_that_of_tz_unless_the_expression_has_one, in_utc, NULL)
     assert_null(getenv("TZ"));
 }
 
+static ddblock_status check_under(const char *cron_zone, const char *expression)
+{
+    ddblock_status status;
+
+    assert_int_equal(setenv("CRON_TZ", cron_zone, 1), 0);
+    status = schedule_check_zone("--schedule", expression, INT64_C(1798279200000), &error);
+    assert_int_equal(unsetenv("CRON_TZ"), 0);
+    return status;
+}
+
+TEST_WITH(an_expression_without_a_zone_is_refused_if_cron_tz_would_change_its_times, in_utc, NULL)
+{
+    static const struct {
+        const char *cron_zone;
+        const char *same;
+        const char *changed;
+    } rows[] = {
+        {"Asia/Tokyo", "CRON_TZ=UTC 0 9,17 * * *", "0 9,17 * * *"},
+        {"Asia/Tokyo", "0 */3 * * *", "0 */2 * * *"},
+        {"Asia/Tokyo", "* * * * *", "* * 1-30 * *"},
+        {"Africa/Lagos", "@hourly", "* 0-22 * * *"},
+        {"Asia/Kolkata", "*/30 * * * *", "@hourly"},
+        {"Europe/London", "@yearly", "@daily"}, /* it is winter, when London has UTC */
+    };
+
+    for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+        assert_int_equal(check_under(rows[i].cron_zone, rows[i].same), DDBLOCK_OK);
+        assert_int_equal(check_under(rows[i].cron_zone, rows[i].changed), DDBLOCK_INVALID);
+        assert_contains(error.message, rows[i].cron_zone);
+    }
+    assert_int_equal(check_under("Europe/Berlni", "@daily"), DDBLOCK_INVALID);
+    assert_contains(error.message, "CRON_TZ names the time zone \"Europe/Berlni\"");
+    assert_int_equal(setenv("TZ", "Europe/Rome", 1), 0);
+    assert_int_equal(check_under("", "@daily"), DDBLOCK_OK);
+    assert_int_equal(check_under("Europe/Berlin", "@daily"), DDBLOCK_OK);
+    assert_string_equal(getenv("TZ"), "Europe/Rome");
+}
+
 TEST_WITH(without_zone_files_only_utc_is_known, in_utc, NULL)
 {
     assert_int_equal(setenv("TZDIR", "/no/such/directory", 1), 0);
