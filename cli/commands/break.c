@@ -9,6 +9,7 @@
 #include "commands/frame.h"
 #include "commands/question.h"
 #include "conventions/bounds.h"
+#include "inspect/heartbeat_watch.h"
 #include "inspect/holder.h"
 #include "inspect/paused.h"
 #include "lock/waiting.h"
@@ -85,62 +86,40 @@ static ddblock_status check_conditions(const struct break_arguments *arguments,
     return DDBLOCK_OK;
 }
 
-static bool is_same_version(const ddblock_info *a, const ddblock_info *b)
-{
-    return memcmp(a->version, b->version, sizeof(a->version)) == 0;
-}
-
-/* True if a and b show the same acquisition, even with heartbeats in between: each acquisition has
- * its own token. Fail-closed locks have no token, but they have no heartbeats either, so their
- * versions can be compared. */
-static bool is_same_acquisition(const ddblock_info *a, const ddblock_info *b)
-{
-    return a->kind == b->kind && strcmp(a->owner, b->owner) == 0 &&
-           a->fencing_token == b->fencing_token && (a->fencing_token != 0 || is_same_version(a, b));
-}
-
 /* Polls a fail-open lock for a heartbeat, and prints the result. It gives up when the user types an
  * answer, or after WATCH_MS_MAX or one lease. *info becomes the version that was read last. */
 static ddblock_status watch_heartbeat(ddblock_store *store, const ddblock_id *id,
                                       ddblock_info *info, ddblock_error *error)
 {
     struct pollfd answer = {.fd = STDIN_FILENO, .events = POLLIN};
-    struct instant since = clock_now();
-    int64_t lease_ms = info->lease_duration_ms;
-    int64_t watched_ms = 0;
+    struct heartbeat_watch watch;
     char text[DURATION_TEXT_SIZE];
 
+    heartbeat_watch_init(&watch, info);
     if (isatty(STDOUT_FILENO) == 1) { /* this line is overwritten later */
         (void)printf("heartbeat     watching ...\r");
         (void)fflush(stdout);
     }
-    while (watched_ms < WATCH_MS_MAX && watched_ms <= lease_ms && poll(&answer, 1, POLL_MS) == 0) {
-        ddblock_info now = {0};
-        ddblock_status status;
+    while (watch.news == HEARTBEAT_AWAITED && watch.watched_ms < WATCH_MS_MAX &&
+           poll(&answer, 1, POLL_MS) == 0) {
+        ddblock_status status = heartbeat_watch_read(&watch, store, id, error);
 
-        watched_ms = duration_to_ms(instant_until(since, clock_now()));
-        status = ddblock_show(store, id, &now, error);
         if (status != DDBLOCK_OK) {
             return status;
         }
-        /* A release does not change the item's version, so compare the item's kind as well. */
-        if (now.kind != info->kind || !is_same_version(info, &now)) {
-            (void)printf("heartbeat     %s\n", is_same_acquisition(info, &now)
-                                                   ? "seen now: the holder is alive"
-                                                   : "the lock no longer belongs to that holder");
-            *info = now;
-            return DDBLOCK_OK;
-        }
-        if (ddblock_info_is_stale(info, &now, watched_ms) == 1) {
-            (void)printf("heartbeat     none for the whole lease: the holder is dead\n");
-            return DDBLOCK_OK;
-        }
     }
-    if (watched_ms > 0) {
-        (void)printf("heartbeat     none was seen for %s\n", duration_text(text, watched_ms));
+    if (watch.news == HEARTBEAT_SEEN) {
+        (void)printf("heartbeat     seen now: the holder is alive\n");
+    } else if (watch.news == HEARTBEAT_HOLDER_GONE) {
+        (void)printf("heartbeat     the lock no longer belongs to that holder\n");
+    } else if (ddblock_info_is_stale(info, &watch.last, watch.watched_ms) == 1) {
+        (void)printf("heartbeat     none for the whole lease: the holder is dead\n");
+    } else if (watch.watched_ms > 0) {
+        (void)printf("heartbeat     none was seen for %s\n", duration_text(text, watch.watched_ms));
     } else {
         (void)printf("heartbeat     not watched\n");
     }
+    *info = watch.last;
     return DDBLOCK_OK;
 }
 
@@ -161,7 +140,7 @@ static ddblock_status break_shown(ddblock_store *store, const ddblock_id *id,
         if (status != DDBLOCK_OK) {
             return status;
         }
-        if (!is_same_acquisition(shown, &now)) {
+        if (!info_is_same_acquisition(shown, &now)) {
             break;
         }
     }
@@ -188,7 +167,7 @@ static ddblock_status tell_heartbeat(ddblock_store *store, const ddblock_id *id,
     }
     status = watch_heartbeat(store, id, info, error);
     (void)fflush(stdout);
-    if (status == DDBLOCK_OK && !is_same_acquisition(&shown, info)) {
+    if (status == DDBLOCK_OK && !info_is_same_acquisition(&shown, info)) {
         return status_set(error, DDBLOCK_NOT_ACQUIRED,
                           "the lock was left alone: it has changed since it was shown");
     }

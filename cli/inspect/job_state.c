@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "conventions/bounds.h"
 #include "conventions/liveness.h"
 #include "conventions/option_names.h"
@@ -76,24 +77,40 @@ const ddblock_run *job_last_ended(const ddblock_job *job)
     return NULL;
 }
 
-/* Returns the newest run that was due at last->begun_unix_ms, ignoring runs with --again. Returns
- * NULL if there is no such run. */
-static const ddblock_run *marked_run(const ddblock_info *last, const ddblock_job *job)
+/* True if the holder looks dead, but would not if our clock is ahead by as much as clocks may
+ * differ. */
+static bool is_death_uncertain(const ddblock_info *info, int64_t now_unix_ms)
 {
-    for (size_t i = 0; i < job->run_count; i++) {
-        if (!job->runs[i].again && job->runs[i].due_unix_ms == last->begun_unix_ms) {
-            return &job->runs[i];
-        }
-    }
-    return NULL;
+    int64_t written_ms = info->acquired_time_unix_ms;
+    int64_t lease_ms = info->lease_duration_ms;
+
+    return info->kind == DDBLOCK_ITEM_FAIL_OPEN &&
+           liveness_reached(written_ms, lease_ms, now_unix_ms) == LIVENESS_DEAD &&
+           liveness_reached(written_ms, lease_ms, now_unix_ms - CLOCK_SKEW_MS_MAX) != LIVENESS_DEAD;
 }
 
-bool job_has_failed_for_good(const ddblock_info *last, const ddblock_job *job)
+enum attempt job_attempt(const ddblock_info *info, const ddblock_job *job, int64_t due_unix_ms,
+                         int64_t now_unix_ms)
 {
-    const ddblock_run *run = marked_run(last, job);
+    if (info->done_unix_ms == due_unix_ms) {
+        return ATTEMPT_SUCCEEDED;
+    }
+    for (size_t i = 0; i < job->run_count; i++) {
+        const ddblock_run *run = &job->runs[i];
+        bool is_attempt = !run->again && run->due_unix_ms == due_unix_ms;
+        bool is_repeat = run->again && run->started_unix_ms >= due_unix_ms;
 
-    return run != NULL && run->result != DDBLOCK_RESULT_RUNNING &&
-           run->result != DDBLOCK_RESULT_SUCCEEDED && job->success_unix_ms < run->started_unix_ms;
+        if (run->result == DDBLOCK_RESULT_SUCCEEDED && (is_attempt || is_repeat)) {
+            return ATTEMPT_SUCCEEDED;
+        }
+        if (is_attempt && i == 0 && run->result == DDBLOCK_RESULT_DIED) {
+            return is_death_uncertain(info, now_unix_ms) ? ATTEMPT_RUNNING : ATTEMPT_FAILED;
+        }
+        if (is_attempt) {
+            return run->result == DDBLOCK_RESULT_RUNNING ? ATTEMPT_RUNNING : ATTEMPT_FAILED;
+        }
+    }
+    return ATTEMPT_FAILED;
 }
 
 bool holder_looks_dead(const ddblock_info *info, const ddblock_job *job, int64_t now_unix_ms)

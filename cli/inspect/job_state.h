@@ -33,9 +33,15 @@ const ddblock_run *job_last_ended(const ddblock_job *job);
  * people, since it compares the wall clocks of two machines. */
 bool holder_looks_dead(const ddblock_info *info, const ddblock_job *job, int64_t now_unix_ms);
 
-/* True if the last run that began has failed, and no run has succeeded since. --at-most-once does
- * not repeat such a run. Runs with --again do not count as the last run. */
-bool job_has_failed_for_good(const ddblock_info *last, const ddblock_job *job);
+enum attempt {
+    ATTEMPT_SUCCEEDED, /* or a run with --again has succeeded since */
+    ATTEMPT_RUNNING,   /* it has no outcome; only watching it shows whether it is alive */
+    ATTEMPT_FAILED,    /* it has ended in any other way */
+};
+
+/* Returns what has become of the newest attempt at the run with this due time. */
+enum attempt job_attempt(const ddblock_info *info, const ddblock_job *job, int64_t due_unix_ms,
+                         int64_t now_unix_ms);
 
 enum { RUN_TEXT_SIZE = 64 };
 

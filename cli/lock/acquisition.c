@@ -53,16 +53,15 @@ static int64_t left_ms(const struct wait *wait)
 }
 
 /* Returns false, with *ret_status, if the run is skipped or cancelled before its acquisition. It
- * checks for a signal that arrived while scheduled_check read the item. That check cannot be left
+ * checks for a signal that arrived while skipped_check read the item. That check cannot be left
  * to the acquisition: even one that is cancelled at once can mark the run as begun, and with
  * --at-most-once the job would then never run for this time. */
 static bool may_start(struct wait *wait, int *ret_status)
 {
     int signal = 0;
 
-    wait->verdict = scheduled_check(wait->locks);
+    wait->verdict = skipped_check(wait->locks, ret_status);
     if (wait->verdict == SCHEDULED_SKIP) {
-        *ret_status = EXIT_DONE;
         return false;
     }
     if (lock_session_is_cancelled(wait->session, &signal)) {
@@ -174,8 +173,7 @@ static bool wait_for_lock(struct wait *wait, struct acquisition *acquisition, in
         return false;
     }
     if (status == DDBLOCK_DONE) {
-        skipped_conclude(acquisition, &error);
-        *ret_status = EXIT_DONE;
+        *ret_status = skipped_conclude(acquisition, &error);
         return false;
     }
     if (status != DDBLOCK_OK) {
@@ -186,7 +184,7 @@ static bool wait_for_lock(struct wait *wait, struct acquisition *acquisition, in
                      &acquisition->held);
     outcome_acquired(acquisition, waiting_ms(waiting));
     if (!scheduled_may_run(acquisition, wait->verdict)) {
-        *ret_status = EXIT_DONE;
+        *ret_status = EXIT_NOT_ACQUIRED;
         return false;
     }
     return true;

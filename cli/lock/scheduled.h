@@ -11,18 +11,16 @@ enum scheduled_verdict {
     SCHEDULED_UNKNOWN, /* the item could not be read */
 };
 
-/* Call this before the acquisition. With --at-most-once, a changed schedule takes effect only at
- * its next scheduled time, so for a late start this reads the item to see whether the schedule has
- * changed. */
-enum scheduled_verdict scheduled_check(const struct acquisition *acquisition);
-
-/* Call this once the lock is held, with the verdict of scheduled_check. Warns if the item had a
+/* Call this once the lock is held, with the verdict of skipped_check. Warns if the item had a
  * different schedule. Returns false if the job must not run. */
 bool scheduled_may_run(const struct acquisition *acquisition, enum scheduled_verdict verdict);
 
 /* Reports a start that is skipped for any reason other than SKIP_DUPLICATE. */
 void scheduled_report_skip(const struct acquisition *acquisition, const struct skip_facts *facts,
-                           enum skip_reason skip);
+                           enum skip_reason skip, enum attempt attempt);
+
+/* Reports a start that is skipped because the only attempt of --at-most-once has failed. */
+void scheduled_report_failed(const struct acquisition *acquisition);
 
 /* Reports a start that has given up waiting, unless it is plainly a duplicate of the holder's run.
  * Returns true if it reported anything. */

@@ -3,7 +3,6 @@
 
 #include "base/clock.h"
 #include "conventions/job.h"
-#include "inspect/job_state.h"
 #include "values/least.h"
 
 /* Runs that are due within 1/SCHEDULE_TOLERANCE of a period of each other count as the same
@@ -22,24 +21,16 @@ enum { AHEAD_MS_MAX = 24 * 60 * 60 * 1000 };
  * scheduled.c state the figure. */
 enum { ON_TIME_MS = 5 * 60 * 1000 };
 
-static bool has_used_its_only_try(const struct skip_facts *facts)
-{
-    return facts->session->lock_options->acquire.at_most_once &&
-           job_has_failed_for_good(&facts->last, &facts->job);
-}
-
 /* ------------------------------------------------------------------ --slot */
 
-/* True if a higher run number was already done before this run began, or is recorded with a time in
- * the future. A higher number that succeeds while this run waits is normal, and does not count. */
+/* For a run number that is below the recorded one: true if the higher number was already done
+ * before this run began, or is recorded with a time in the future. If it came while this run was
+ * waiting, nothing suggests that either number is wrong. */
 static bool has_fallen(const struct lock_session *session, const ddblock_info *last,
                        int64_t now_unix_ms)
 {
-    int64_t number = session->lock_options->acquire.once_slot;
-
-    return number > 0 && last->done_slot > number &&
-           (last->begun_unix_ms < session->begun_unix_ms ||
-            last->begun_unix_ms > now_unix_ms + CLOCK_SKEW_MS_MAX);
+    return last->begun_unix_ms < session->begun_unix_ms ||
+           last->begun_unix_ms > now_unix_ms + CLOCK_SKEW_MS_MAX;
 }
 
 /* True if the recorded run number will block the job for a long time, because it has more digits
@@ -151,38 +142,30 @@ int64_t skip_mark_unix_ms(const struct skip_facts *facts)
                                                               : facts->last.done_unix_ms;
 }
 
-/* True if the run for this start's scheduled time is done. A later run overwrites the mark, so the
- * recorded runs are searched too. */
-static bool is_own_time_done(const struct scheduled_run *run, int64_t mark_unix_ms,
-                             const ddblock_job *job)
+/* True if the run for this start's scheduled time has succeeded. A later run overwrites the mark,
+ * so the recorded runs are searched too. */
+static bool is_own_time_done(const struct skip_facts *facts)
 {
+    const struct scheduled_run *run = &facts->session->lock_options->scheduled;
+    const ddblock_job *job = &facts->job;
+
+    if (run->due_unix_ms == 0) {
+        return false;
+    }
     for (size_t i = 0; i < job->run_count; i++) {
         if (job->runs[i].result == DDBLOCK_RESULT_SUCCEEDED && !job->runs[i].again &&
             job->runs[i].due_unix_ms == run->due_unix_ms) {
             return true;
         }
     }
-    return schedule_is_own_mark(run, mark_unix_ms);
-}
-
-/* True if the run for this start's scheduled time counts only because it has begun. It may still be
- * working, or it may have been killed: that shows only once its lease has ended. */
-static bool has_only_begun(const struct skip_facts *facts)
-{
-    const struct lock_options *options = facts->session->lock_options;
-    const ddblock_info *last = &facts->last;
-
-    return options->acquire.at_most_once &&
-           schedule_is_own_mark(&options->scheduled, last->begun_unix_ms) &&
-           last->done_unix_ms != last->begun_unix_ms &&
-           facts->job.success_unix_ms < last->begun_unix_ms;
+    return schedule_is_own_mark(run, facts->last.done_unix_ms);
 }
 
 static enum skip_reason reason_with_schedule(const struct skip_facts *facts)
 {
     const struct scheduled_run *run = &facts->session->lock_options->scheduled;
     int64_t mark_unix_ms = skip_mark_unix_ms(facts);
-    bool is_own = is_own_time_done(run, mark_unix_ms, &facts->job);
+    bool is_own = is_own_time_done(facts) || schedule_is_own_mark(run, mark_unix_ms);
     bool is_overtaken = !is_own && mark_unix_ms >= run->next_unix_ms;
 
     if (job_schedule_differs(&facts->found, &run->schedule)) {
@@ -191,16 +174,10 @@ static enum skip_reason reason_with_schedule(const struct skip_facts *facts)
     if (is_overtaken) {
         return SKIP_OVERTAKEN;
     }
-    if (has_used_its_only_try(facts)) {
-        return SKIP_FAILED;
-    }
     if (!is_own) {
         return SKIP_DISPLACED;
     }
-    if (!is_late(facts->session)) {
-        return SKIP_DUPLICATE;
-    }
-    return has_only_begun(facts) ? SKIP_LATE_BEGUN : SKIP_LATE;
+    return is_late(facts->session) ? SKIP_LATE : SKIP_DUPLICATE;
 }
 
 bool skip_needs_check(const struct lock_session *session)
@@ -259,15 +236,23 @@ enum skip_reason skip_reason_busy(const struct skip_facts *facts)
 enum skip_reason skip_reason_done(const struct skip_facts *facts)
 {
     const struct lock_session *session = facts->session;
+    int64_t number = session->lock_options->acquire.once_slot;
 
     if (session->lock_options->scheduled.due_unix_ms != 0) {
         return reason_with_schedule(facts);
     }
-    if (has_fallen(session, &facts->last, facts->now_unix_ms)) {
-        return SKIP_NUMBER_FELL;
-    }
-    if (has_used_its_only_try(facts)) {
-        return SKIP_FAILED;
+    if (number > 0 && facts->last.done_slot > number) {
+        return has_fallen(session, &facts->last, facts->now_unix_ms) ? SKIP_NUMBER_FELL
+                                                                     : SKIP_OVERTAKEN;
     }
     return is_displaced(session, &facts->last, &facts->job) ? SKIP_DISPLACED : SKIP_DUPLICATE;
+}
+
+/* Without --at-most-once, only a success turns a start away. */
+enum attempt skip_attempt(const struct skip_facts *facts)
+{
+    return !facts->session->lock_options->acquire.at_most_once || is_own_time_done(facts)
+               ? ATTEMPT_SUCCEEDED
+               : job_attempt(&facts->last, &facts->job, facts->last.begun_unix_ms,
+                             facts->now_unix_ms);
 }

@@ -3,6 +3,7 @@
 #ifndef LOCK_SKIP_REASON_H
 #define LOCK_SKIP_REASON_H
 
+#include "inspect/job_state.h"
 #include "lock/session.h"
 
 struct skip_facts {
@@ -18,16 +19,14 @@ struct skip_facts {
 enum skip_reason {
     SKIP_NONE,      /* the start is not skipped */
     SKIP_DUPLICATE, /* another start has this run, as the user expects */
-    SKIP_FAILED,    /* the run has failed, and --at-most-once forbids a second one */
     SKIP_DISPLACED, /* a run that was not meant for this time or period is in the way */
+    SKIP_OVERTAKEN, /* the run for a later time came first, or a higher number during the wait */
 
     /* Only with --slot: */
-    SKIP_NUMBER_FELL, /* a higher run number came first */
+    SKIP_NUMBER_FELL, /* a higher run number came before this start */
 
     /* Only with --schedule: */
     SKIP_LATE,                /* a duplicate, but so late that the scheduler may have other times */
-    SKIP_LATE_BEGUN,          /* the same with --at-most-once, for a run without an outcome yet */
-    SKIP_OVERTAKEN,           /* the run for a later time came first */
     SKIP_OTHER_SCHEDULE,      /* a run of a different schedule is in the way */
     SKIP_OTHER_SCHEDULE_DONE, /* a different schedule has run this very time, or a later one */
     SKIP_MAY_REPEAT,          /* the run might repeat one from before the schedule was edited */
@@ -41,6 +40,10 @@ enum skip_reason skip_reason_before(const struct skip_facts *facts);
 
 /* Returns the reason for an acquisition that has ended with DDBLOCK_DONE. */
 enum skip_reason skip_reason_done(const struct skip_facts *facts);
+
+/* For a skipped start that was not overtaken, returns what has become of the attempt that counts as
+ * its run. */
+enum attempt skip_attempt(const struct skip_facts *facts);
 
 /* Returns the reason for a start with --schedule that has given up waiting for a holder. It uses
  * neither facts->job nor the current time. */

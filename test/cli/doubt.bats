@@ -247,6 +247,13 @@ run_is_reported() {
     done
 }
 
+@test "--at-most-once: a start that cannot read the attempt's item for a lease exits with 75" {
+    start_holder --slot 1 --at-most-once --lease 4s
+    proxy on GetItem 1+ reset
+    run -75 ddblock run --slot 1 --at-most-once "$LOCK" -- true
+    [[ $output == *"could not check that its first attempt is still working"* ]]
+}
+
 is_no_longer_held() {
     ! status_is 0
 }

@@ -111,7 +111,7 @@ runs_once() {
 @test "at most once: a job that has begun is not repeated" {
     use_file
     run -1 once --at-most-once "$LOCK" -- false
-    run -0 once --at-most-once "$LOCK" -- echo ran
+    run -75 once --at-most-once --conflict-exit-code 0 "$LOCK" -- echo ran
     [[ $output == *'skipped this run: the first attempt began at '*' and did not succeed'* ]]
     run -0 once "$LOCK" -- echo 'at least once'
     [ "$output" = 'at least once' ]
@@ -125,7 +125,7 @@ runs_once() {
     [ "$output" = '' ]
     run -0 ddblock run --slot 0024 "$LOCK" -- echo 24
     [ "$output" = 24 ]
-    run -0 ddblock run --slot 1 "$LOCK" -- echo 1
+    run -75 ddblock run --slot 1 "$LOCK" -- echo 1
     [[ $output == *'skipped run number 1, since number 24 came before it; run numbers (--slot) must rise'* ]]
     run -0 ddblock show --json "$LOCK"
     [[ $output == *'"done_slot":24'* ]]

@@ -218,7 +218,7 @@ is_listed_as() {
 @test "a job that a wrong run number blocks becomes overdue after a pause, too" {
     at_hour -3 ddblock run --slot 202612260300 "$LOCK" -- true
     at_hour -2 ddblock pause --for 1m "$LOCK"
-    ddblock run --slot 20261227 "$LOCK" -- true
+    run -75 ddblock run --slot 20261227 "$LOCK" -- true
     run -1 ddblock jobs --overdue
 }
 

@@ -37,8 +37,9 @@ at() {
 }
 
 # start TIME OPTION…: starts a job that prints its scheduled time. $output has all that cron would mail.
+# It must exit with $STATUS, which is 0 by default.
 start() {
-    run -0 at "$1" ddblock run --schedule "$SCHEDULE" "${@:2}" "$LOCK" -- printenv DDBLOCK_SCHEDULED_TIME
+    run "-${STATUS:-0}" at "$1" ddblock run --schedule "$SCHEDULE" "${@:2}" "$LOCK" -- printenv DDBLOCK_SCHEDULED_TIME
 }
 
 # runs TIME "DAY HH:MM" OPTION…: a start at the first time runs the job for the second.

@@ -183,7 +183,7 @@ const TROUBLES = {
     },
     async "has already begun"(table)
     {
-        await table.crash(`${DAILY} --at-most-once --lease 1m`);
+        await table.hold(`${DAILY} --at-most-once --lease 1m --heartbeat 100ms`);
         return table.says(`run ${DAILY} --at-most-once job -- true`);
     },
     async "for a different run"(table)

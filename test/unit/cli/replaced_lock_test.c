@@ -36,8 +36,7 @@ static const struct place {
     int calls_before; /* how many calls of that function go through first */
     bool is_listing;  /* it waits for a lease, and must then print nothing */
 } PLACES[] = {
-    {OPEN, "break build", "ddblock_show", OPEN, .if_gone = 75, .if_replaced = 75,
-     .calls_before = 1},
+    {OPEN, "break build", "ddblock_show_job", OPEN, .if_gone = 75, .if_replaced = 75},
     {OPEN, "break --yes build", "ddblock_break", OPEN, .if_gone = 75, .if_replaced = 75},
     {CLOSED, "break --yes build", "ddblock_break", CLOSED, .if_gone = 75, .if_replaced = 75},
     {PAUSE, "resume build", "ddblock_break", PAUSE, .if_gone = 75, .if_replaced = 75},
@@ -47,6 +46,7 @@ static const struct place {
     {JOB, "run --owner alice --again -n build -- true", "group_start_for_tool", OPEN,
      .if_replaced = 75},
     {OPEN, "list --stale --names", "ddblock_show", OPEN, .is_listing = true},
+    {OPEN, "list --stale --names", "ddblock_show", OPEN, .is_listing = true, .calls_before = 1},
     {OPEN, "release", "held_lock_release_exported", OPEN, .if_gone = 76, .if_replaced = 76},
     {CLOSED, "release", "held_lock_release_exported", CLOSED, .if_gone = 76, .if_replaced = 76},
     {NULL, "run --owner alice --lease 1h build -- true", "acquisition_release_start", OPEN,
@@ -80,6 +80,10 @@ static void reach(const char *function)
 STOP_AT(ddblock_status, ddblock_show,
         (ddblock_store * store, const ddblock_id *id, ddblock_info *info, ddblock_error *error),
         store, id, info, error)
+STOP_AT(ddblock_status, ddblock_show_job,
+        (ddblock_store * store, const ddblock_id *id, ddblock_info *info, ddblock_job *job,
+         ddblock_error *error),
+        store, id, info, job, error)
 STOP_AT(ddblock_status, ddblock_break,
         (ddblock_store * store, const ddblock_id *id, const ddblock_info *info,
          ddblock_error *error),

@@ -62,8 +62,8 @@ TEST(a_number_has_fallen_unless_the_higher_one_began_during_the_wait)
     assert_int_equal(reason_at(DUE + 1), SKIP_DUPLICATE);
     facts.last.done_slot = 8;
     assert_int_equal(reason_at(DUE + 1), SKIP_NUMBER_FELL);
-    assert_int_equal(reason_at(DUE), SKIP_DUPLICATE);
-    assert_int_equal(reason_at(DUE - CLOCK_SKEW_MS_MAX), SKIP_DUPLICATE);
+    assert_int_equal(reason_at(DUE), SKIP_OVERTAKEN);
+    assert_int_equal(reason_at(DUE - CLOCK_SKEW_MS_MAX), SKIP_OVERTAKEN);
     assert_int_equal(reason_at(DUE - CLOCK_SKEW_MS_MAX - 1), SKIP_NUMBER_FELL);
 }
 
@@ -105,15 +105,49 @@ TEST(a_retry_of_an_earlier_failure_displaces_a_run)
     assert_int_equal(reason_at(DUE + 90 * MINUTE + 1), SKIP_DISPLACED);
 }
 
-TEST(a_failure_is_final_with_at_most_once)
+static void add_run_by_hand(int64_t unix_ms, ddblock_result result)
+{
+    ddblock_info marks = facts.last;
+
+    add_run(unix_ms, result);
+    facts.job.runs[0].again = 1;
+    facts.last = marks;
+}
+
+TEST(with_at_most_once_only_a_later_success_by_hand_repairs_a_failure)
 {
     new_job((ddblock_acquire_options){.once_per_ms = DAY, .at_most_once = 1});
+    add_run_by_hand(DUE + 1, DDBLOCK_RESULT_SUCCEEDED); /* earlier, by a clock that is ahead */
     add_run(DUE, DDBLOCK_RESULT_FAILED);
-    assert_int_equal(reason_at(DUE), SKIP_FAILED);
+    assert_int_equal(skip_attempt(&facts), ATTEMPT_FAILED);
+    add_run_by_hand(DUE + MINUTE, DDBLOCK_RESULT_RUNNING);
+    assert_int_equal(skip_attempt(&facts), ATTEMPT_FAILED);
+    facts.job.runs[0].result = DDBLOCK_RESULT_SUCCEEDED;
+    assert_int_equal(skip_attempt(&facts), ATTEMPT_SUCCEEDED);
+}
 
-    new_scheduled_job(true);
-    add_run(DUE, DDBLOCK_RESULT_FAILED);
-    assert_int_equal(reason_at(DUE), SKIP_FAILED);
+TEST(an_attempt_is_not_called_dead_if_a_clock_that_is_ahead_could_explain_its_silence)
+{
+    new_job((ddblock_acquire_options){.once_slot = 7, .at_most_once = 1});
+    add_run(DUE, DDBLOCK_RESULT_DIED);
+    facts.last.kind = DDBLOCK_ITEM_FAIL_OPEN;
+    facts.last.acquired_time_unix_ms = DUE;
+    facts.last.lease_duration_ms = MINUTE;
+    assert_int_equal(skip_attempt(&facts), ATTEMPT_FAILED); /* only a lock file knows so soon */
+    start_at(DUE + 2 * MINUTE + CLOCK_SKEW_MS_MAX - 1);
+    assert_int_equal(skip_attempt(&facts), ATTEMPT_RUNNING);
+    start_at(DUE + 2 * MINUTE + CLOCK_SKEW_MS_MAX);
+    assert_int_equal(skip_attempt(&facts), ATTEMPT_FAILED);
+}
+
+TEST(an_attempt_that_has_left_the_history_is_judged_by_the_marks)
+{
+    new_job((ddblock_acquire_options){.once_slot = 7, .at_most_once = 1});
+    add_run_by_hand(DUE - DAY, DDBLOCK_RESULT_SUCCEEDED);
+    facts.last.begun_unix_ms = DUE;
+    assert_int_equal(skip_attempt(&facts), ATTEMPT_FAILED);
+    facts.last.done_unix_ms = DUE;
+    assert_int_equal(skip_attempt(&facts), ATTEMPT_SUCCEEDED);
 }
 
 TEST(a_scheduled_start_is_late_after_five_minutes)
@@ -129,21 +163,19 @@ TEST(a_scheduled_start_is_late_after_five_minutes)
     assert_int_equal(skip_reason_before(&facts), SKIP_LATE);
 }
 
-TEST(with_at_most_once_a_run_without_an_outcome_has_only_begun)
+TEST(with_at_most_once_a_start_is_judged_by_the_attempt_for_its_own_time)
 {
     new_scheduled_job(true);
     add_run(DUE - DAY, DDBLOCK_RESULT_SUCCEEDED);
     add_run(DUE, DDBLOCK_RESULT_RUNNING);
     assert_int_equal(reason_at(DUE), SKIP_DUPLICATE);
-    assert_int_equal(reason_at(DUE + HOUR), SKIP_LATE_BEGUN);
-    assert_int_equal(skip_reason_before(&facts), SKIP_LATE_BEGUN);
-    facts.job.success_unix_ms = DUE + MINUTE; /* by a run with --again */
-    assert_int_equal(reason_at(DUE + HOUR), SKIP_LATE);
-
-    new_scheduled_job(true);
-    add_run(DUE, DDBLOCK_RESULT_SUCCEEDED);
-    add_run(DUE + DAY, DDBLOCK_RESULT_RUNNING); /* the run for the next time */
+    assert_int_equal(skip_attempt(&facts), ATTEMPT_RUNNING);
+    facts.job.runs[0].result = DDBLOCK_RESULT_DIED;
+    assert_int_equal(skip_attempt(&facts), ATTEMPT_FAILED);
+    facts.job.runs[0].result = DDBLOCK_RESULT_SUCCEEDED;
+    add_run(DUE + DAY, DDBLOCK_RESULT_FAILED); /* the run for the next time */
     assert_int_equal(reason_at(DUE + DAY), SKIP_LATE);
+    assert_int_equal(skip_attempt(&facts), ATTEMPT_SUCCEEDED);
 }
 
 TEST(a_run_for_another_time_or_schedule_is_not_a_duplicate)
