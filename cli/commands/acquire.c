@@ -94,9 +94,9 @@ static const struct help help = {
     "them, or use \"ddblock run\". If the process of --while-pid is killed, the lock is\n"
     "released although its current step continues.\n"
     "\n"
-    "If the background process dies, the lock is lost when its lease ends; a\n"
-    "fail-closed lock stays held until \"release\". With --fail-closed or --heartbeat\n"
-    "0, there is no background process unless you give --while-pid or --max-hold.\n"
+    "If the background process dies, the lock is lost when its lease ends. With\n"
+    "--heartbeat 0, there is no such process unless you give --while-pid or\n"
+    "--max-hold. A fail-closed lock never has one, and refuses those two options.\n"
     "Anyone who can read the hold file may be able to release the lock. Removing the\n"
     "file ends the hold only if there is a background process.\n",
     .brief_notes =
@@ -177,6 +177,26 @@ static ddblock_status parse(struct acquire *acquire, int argc, char **argv, ddbl
     acquire->held.while_fd = -1;
     status = options_parse(&acquire->options, acquire_option_table, acquire, argc, argv, error);
     return status != DDBLOCK_OK || acquire->options.help ? status : complete(acquire, error);
+}
+
+static bool has_automatic_end(const struct held_lock *held)
+{
+    return held->while_process.pid != 0 || held->max_hold_ms != INT64_MAX;
+}
+
+/* Refuses the options that need a background process, which would free a fail-closed lock although
+ * the script's work may be unfinished or still going on. Returns the exit status. */
+static int refuse_background(const struct held_lock *held)
+{
+    const char *name = held->while_process.pid != 0 ? "while-pid" : "max-hold";
+    ddblock_error error = {0};
+
+    (void)usage_error(&error,
+                      "--%s would free a fail-closed lock while a step may still be running. Use "
+                      "\"ddblock run\", or leave the option out and call \"ddblock release\" once "
+                      "the work has succeeded",
+                      name);
+    return options_fail_about(name, &error);
 }
 
 /* Removes a stale hold file, if there is one. Refuses one that is still in use. */
@@ -291,6 +311,7 @@ int command_acquire(int argc, char **argv)
     static struct acquire acquire; /* too large for the stack */
     struct held_lock *held = &acquire.held;
     ddblock_error error = {0};
+    bool is_fail_open;
     int status;
 
     /* A write beyond the limit on file size must fail, instead of killing a process that holds the
@@ -303,6 +324,10 @@ int command_acquire(int argc, char **argv)
     if (acquire.options.help) {
         return help_print(&help, acquire.options.brief);
     }
+    is_fail_open = acquire.lock_options.client.kind == DDBLOCK_FAIL_OPEN;
+    if (!is_fail_open && has_automatic_end(held)) {
+        return refuse_background(held);
+    }
     /* The script's work may outlive the background process, so the death of that process must
      * not free the lock before its lease ends. */
     acquire.location.life = DDBLOCK_LIFE_LEASE;
@@ -314,8 +339,8 @@ int command_acquire(int argc, char **argv)
     }
     status = clear_hold_file(held->file.path);
     if (status == EXIT_DONE) {
-        held->renewed = options_heartbeat_ms(&acquire.lock_options.client) > 0;
-        if (held->renewed || held->while_process.pid != 0 || held->max_hold_ms != INT64_MAX) {
+        held->renewed = is_fail_open && options_heartbeat_ms(&acquire.lock_options.client) > 0;
+        if (held->renewed || has_automatic_end(held)) {
             status = acquire_with_holder(&acquire);
         } else {
             status = acquire_alone(held);

@@ -32,7 +32,7 @@ static const struct help help = {
                          "it is released again or broken"},
             {EXIT_FAULT, NULL},
             {EXIT_NOT_ACQUIRED, "nothing is held: there is no such file"},
-            {EXIT_LOST, "the lock had been lost, or --max-hold was over"},
+            {EXIT_LOST, "the lock had been lost or released earlier, or --max-hold was over"},
             {EXIT_CONFIGURATION,
              "the configuration or the credentials are wrong, or the file is not a\n"
              "hold file"},
@@ -132,8 +132,13 @@ static int release(struct hold_file *file)
         if (file->state == HOLD_IN_DOUBT && hold_file_is_from_elsewhere(file)) {
             return not_from_here(file);
         }
-        hold_file_remove(file);
-        return EXIT_DONE;
+        /* An export stays after a failed release so that this command can be tried again. */
+        if (file->state == HOLD_IN_DOUBT && file->export[0] != '\0') {
+            hold_file_remove(file);
+            return EXIT_DONE;
+        }
+        return lost(file, "it had been given up earlier, for example because the hold file's "
+                          "directory was renamed");
     }
     if (background_lives(file) && !background_end(file)) {
         say_event(MESSAGE_IN_DOUBT, "%s: timed out waiting for its holder, process %d, to exit",

@@ -14,7 +14,6 @@
 #include <unistd.h>
 
 #include "base/array.h"
-#include "lock/outcome.h"
 #include "output/exit.h"
 #include "output/message.h"
 #include "output/writer.h"
@@ -148,19 +147,6 @@ static bool wait_for_word(struct events *events, pid_t pid, int fd, uint64_t *re
     }
 }
 
-/* Makes the background process release the lock that it has just acquired. That process has already
- * left our standard error, so a failure is reported here. */
-static void withdraw(const struct held_lock *held, pid_t pid, int fd)
-{
-    int status = 0;
-
-    background_confirm(fd, false);
-    if (waitpid(pid, &status, 0) != pid || !WIFEXITED(status) ||
-        (WEXITSTATUS(status) != EXIT_DONE && WEXITSTATUS(status) != EXIT_LOST)) {
-        outcome_not_released(held->session.location, held->session.lock_options->client.kind);
-    }
-}
-
 int background_start(struct held_lock *held, int log_fd, uint64_t *ret_token, int *ret_fd)
 {
     struct events events = {.signal_fd = -1, .timer_fd = -1};
@@ -188,7 +174,8 @@ int background_start(struct held_lock *held, int log_fd, uint64_t *ret_token, in
         if (forwarded != 0) {
             /* The signal came too late to end the wait. It is still pending in the background
              * process, and would end the hold as soon as we had reported a success. */
-            withdraw(held, pid, fds[0]);
+            background_confirm(fds[0], false);
+            (void)waitpid(pid, NULL, 0);
             events_close(&events);
             return EXIT_SIGNAL + forwarded;
         }

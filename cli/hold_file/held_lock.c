@@ -267,7 +267,7 @@ static int release_in_new_store(struct hold_file *file, bool overrun,
     return conclude_attempt(file, overrun, elsewhere, &attempt);
 }
 
-/* Releases an exported lock through the store that acquired it. A new store would read AWS's files
+/* Releases a fail-open lock through the store that exported it. A new store would read AWS's files
  * again, and the script may have changed or removed them, so it is only the second choice: after a
  * denial, or for a lock file that may have been replaced by a copy, in which the lock is still
  * held. */
@@ -277,12 +277,8 @@ static int release_own_export(struct held_lock *held, bool overrun)
 
     release_through(held->session.client, &held->file, &attempt);
     if (!is_denied(&attempt) && !(attempt.missed && held->file.location.kind == LOCATION_FILE)) {
-        /* The open store too may have renewed its credentials from the changed files. */
-        return conclude_attempt(&held->file, overrun, has_aws_changed(&held->file), &attempt);
+        return conclude_attempt(&held->file, overrun, false, &attempt);
     }
-    /* An open store keeps trying to delete a fail-closed lock. If it succeeded meanwhile, the new
-     * store would report the lock as lost. */
-    lock_session_close_store(&held->session);
     return release_in_new_store(&held->file, overrun, NULL);
 }
 
@@ -344,11 +340,8 @@ static bool must_end(struct held_lock *held)
 
 static int64_t check_period_ms(const struct held_lock *held)
 {
-    int64_t period_ms = CHECK_MS_MAX;
+    int64_t period_ms = least(CHECK_MS_MAX, held->file.client.lease_duration_ms / CHECKS_PER_LEASE);
 
-    if (held->file.client.kind == DDBLOCK_FAIL_OPEN) {
-        period_ms = least(period_ms, held->file.client.lease_duration_ms / CHECKS_PER_LEASE);
-    }
     return period_ms > CHECK_MS_MIN ? period_ms : CHECK_MS_MIN;
 }
 

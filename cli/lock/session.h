@@ -48,9 +48,6 @@ int lock_session_take_signals(struct lock_session *session);
  * file has cancelled the wait. *ret_signal is that signal, or 0. */
 bool lock_session_is_cancelled(struct lock_session *session, int *ret_signal);
 
-/* Closes the client and the store. The session must have no locks. */
-void lock_session_close_store(struct lock_session *session);
-
 /* Closes whatever is open. */
 void lock_session_finish(struct lock_session *session);
 

@@ -31,42 +31,33 @@ async function newTable(t, denied = "DeleteItem")
     return table;
 }
 
-/* Acquires the lock, and ends its background process with a signal. Returns the exit status of "status" afterwards. */
-async function endHold(table, options, denials)
-{
-    const status = () => table.tool("status --json --hold-file hold");
-
-    await table.tool(`acquire --hold-file hold --log-file log --table TABLE --max-hold 1h ${options} deploy`);
-    table.denials = denials;
-    process.kill(JSON.parse((await status()).output).holder_pid, "SIGTERM");
-    while ((await status()).output.includes("holder_pid"))
-    {
-        await sleep(100);
-    }
-    return (await status()).status;
-}
-
 describe("a denied release", { concurrency: true, skip: ENDPOINT === undefined && "no emulator" }, () =>
 {
-    for (const [options, operation] of [["--fail-closed", "DeleteItem"], ["--heartbeat 0 --lease 1h", "UpdateItem"]])
+    it("is repeated through a new store by the background process of a lock without heartbeats", async t =>
     {
-        it(`is repeated through a new store by the background process of ${options}`, async t =>
+        const table = await newTable(t, "UpdateItem");
+        const status = () => table.tool("status --json --hold-file hold");
+
+        await table.tool("acquire --hold-file hold --log-file log --table TABLE --max-hold 1h --heartbeat 0 --lease 1h deploy");
+        table.denials = 1;
+        process.kill(JSON.parse((await status()).output).holder_pid, "SIGTERM");
+        while ((await status()).output.includes("holder_pid"))
         {
-            const table = await newTable(t, operation);
+            await sleep(100);
+        }
+        assert.strictEqual((await status()).status, 75);
+        assert(await table.isFree());
+        assert.doesNotMatch(table.log(), /may stay/);
+    });
 
-            assert.strictEqual(await endHold(table, options, 1), 75);
-            assert(await table.isFree());
-            assert.doesNotMatch(table.log(), /may stay/);
-        });
-    }
-
-    it("is logged if the new store is denied too, and the hold file can still release the lock", async t =>
+    it("leaves a hold file that can still release a fail-closed lock", async t =>
     {
         const table = await newTable(t);
 
-        assert.strictEqual(await endHold(table, "--fail-closed --quiet", Infinity), 76);
-        assert.match(table.log(), STAYS);
+        await table.tool("acquire --hold-file hold --table TABLE --fail-closed deploy");
+        table.denials = Infinity;
         assert.match((await table.tool("release --hold-file hold")).output, STAYS);
+        assert.strictEqual((await table.tool("status --hold-file hold")).status, 76);
         table.denials = 0;
         assert.strictEqual((await table.tool("release --hold-file hold")).status, 0);
         assert(await table.isFree());

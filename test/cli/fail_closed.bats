@@ -131,29 +131,28 @@ expect_free() {
     expect_free
 }
 
-@test "the background process releases the lock on a signal, and when its hold file is removed" {
-    local process
-    acquire --max-hold 1h --verbose --log-file log "$LOCK"
-    kill -HUP "$(hold_pid)"
-    wait_until test ! -e "$HOLD"
-    wait_until grep -q 'SIGHUP: "build" is released' log
-    expect_free
-    acquire --max-hold 1h "$LOCK"
-    process=$(hold_pid)
-    rm "$HOLD"
-    wait_until is_dead "$process"
-    expect_free
+@test "acquire refuses the options that would need a background process, from any source" {
+    run -64 acquire --while-pid $$ "$LOCK"
+    [[ $output == *'--while-pid would free a fail-closed lock'*'"ddblock run"'* && $output != *trap* ]]
+    run -64 acquire --max-hold 1h "$LOCK"
+    DDBLOCK_MAX_HOLD=1h run -78 acquire --fail-closed "$LOCK"
+    [[ $output == 'ddblock: DDBLOCK_MAX_HOLD: --max-hold would free'* ]]
+    echo 'max-hold = 1h' >config
+    DDBLOCK_CONFIG=config run -78 acquire --fail-closed "$LOCK"
+    [[ $output == *'config, line 1: --max-hold would free'* ]]
+    run -0 acquire --no-wait "$LOCK"
+    [ "$(hold_pid)" = 0 ]
 }
 
-@test "without a background process, removing the hold file leaves the lock held" {
+@test "removing the hold file leaves the lock held" {
     acquire "$LOCK"
     rm "$HOLD"
     run -75 "$DDBLOCK" release --hold-file "$HOLD"
     run -75 ddblock run --no-wait "$LOCK" -- true
 }
 
-@test "the background process reports a broken lock as lost, and leaves its next holder alone" {
-    acquire --max-hold 1h "$LOCK"
+@test "release reports a broken lock as lost, and leaves its next holder alone" {
+    acquire "$LOCK"
     ddblock break --yes "$LOCK"
     HOLD=$HOLD.2 acquire "$LOCK"
     run -76 "$DDBLOCK" release --hold-file "$HOLD"

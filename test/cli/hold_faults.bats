@@ -59,20 +59,6 @@ interrupt_acquire() {
     done
 }
 
-@test "after such a signal, a fail-closed lock is released too, or else acquire says that it stays held" {
-    need_strace
-    stop_acquire_at_hold_file --fail-closed --max-hold 1h
-    interrupt_acquire TERM
-    [ ! -s err ]
-    run -0 ddblock run -n --fail-closed "$LOCK" -- true
-
-    stop_acquire_at_hold_file --fail-closed --max-hold 1h
-    sqlite3 locks 'ALTER TABLE locks RENAME TO aside'
-    interrupt_acquire TERM
-    err_has 'may stay locked until it is broken.*"ddblock release"'
-    [ -e "$HOLD" ]
-}
-
 # A release could fail in an outage, and any status but 0 would then be untrue.
 @test "without a background process, such a signal is too late: acquire keeps the lock, and succeeds" {
     need_strace
