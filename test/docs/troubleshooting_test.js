@@ -293,8 +293,8 @@ const TROUBLES = {
     },
     async "fails closed"(table)
     {
-        await table.says("run --fail-closed job -- sh -c 'kill -KILL $$'");
-        await table.runs("--fail-closed --no-wait"); /* only the death of ddblock keeps the lock */
+        await table.says("run --fail-closed job -- false");
+        await table.runs("--fail-closed --no-wait"); /* an ordinary failure releases the lock */
         await table.crash("--fail-closed");
         const output = await table.says("show job");
 
