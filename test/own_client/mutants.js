@@ -156,8 +156,8 @@ const MUTANTS = [
         name: "an aborted pause never calls back",
         breaks: PROMISES.callsEnd,
         file: "own-client/waiter.js",
-        from: "this.#isCancelled = true;",
-        to: "this.#isCancelled = this.#isSending = true; this.#stopPause();"
+        from: "this.#watch?.stop();\n        if (this.#isSending)",
+        to: "this.#watch?.stop(); this.#isSending = true; this.#stopPause(); if (this.#isSending)"
     },
     {
         name: "the polling outlives the wait",

@@ -103,4 +103,4 @@ function loadPackage(host, change)
     return load(LIB, "./index.js");
 }
 
-module.exports = { loadPackage };
+module.exports = { START_UNIX_MS, loadPackage };

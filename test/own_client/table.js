@@ -64,7 +64,7 @@ function kindOf({ Item, ConditionExpression })
     {
         return "acquisition";
     }
-    return Item.leaseDurationMs === 1 ? "release" : "heartbeat";
+    return Item.leaseDurationMs <= 2 ? "release" : "heartbeat";
 }
 
 /** Evaluates a put's condition, in which each value must equal the attribute of the same name.

@@ -7,6 +7,16 @@
 /* A release sets the lease to this value, so the next holder need not wait. */
 const RELEASED_LEASE_MS = 1;
 
+/* A lock with this lease is free after its holder's death (docs/protocol.md, "Giving a takeover back"). */
+const GIVEN_BACK_LEASE_MS = 2;
+
+/** Returns the lease that a holder writes, which must not be mistaken for that one.
+ * @param {{ leaseDurationMs?: number }} lock */
+function leaseOf({ leaseDurationMs })
+{
+    return leaseDurationMs === GIVEN_BACK_LEASE_MS ? GIVEN_BACK_LEASE_MS + 1 : leaseDurationMs;
+}
+
 function keyOf(lock)
 {
     return {
@@ -67,7 +77,7 @@ function acquire(lock, guid, before)
 
     return {
         TableName: lock.lockTable,
-        Item: itemOf(lock, guid, lock.leaseDurationMs),
+        Item: itemOf(lock, guid, leaseOf(lock)),
         ConditionExpression: before === undefined ? absent
             : `${absent} or (guid = :guid and fencingToken = :fencingToken)`,
         ExpressionAttributeNames: namesOf(lock),
@@ -92,7 +102,7 @@ function renew(lock, guid, newGuid)
 {
     return {
         TableName: lock.lockTable,
-        Item: itemOf(lock, newGuid, lock.leaseDurationMs),
+        Item: itemOf(lock, newGuid, leaseOf(lock)),
         ...whileHeld(lock, guid)
     };
 }
@@ -116,6 +126,12 @@ function release(lock, guid)
     return { TableName: lock.lockTable, Item: itemOf(lock, guid, RELEASED_LEASE_MS), ...whileHeld(lock, guid) };
 }
 
+/* Like release, for a lock that was taken over and not used. */
+function giveBack(lock, guid)
+{
+    return { ...release(lock, guid), Item: itemOf(lock, guid, GIVEN_BACK_LEASE_MS) };
+}
+
 /* Returns the delete request that releases a fail-closed lock. */
 function remove(lock, guid)
 {
@@ -135,4 +151,6 @@ function fence(lock, token)
     };
 }
 
-module.exports = { RELEASED_LEASE_MS, acquire, fence, keyOf, look, release, remove, renew, renewUnlessReleased };
+module.exports = {
+    GIVEN_BACK_LEASE_MS, RELEASED_LEASE_MS, acquire, fence, giveBack, keyOf, look, release, remove, renew, renewUnlessReleased
+};

@@ -17,7 +17,7 @@ const OURS = { ...OPEN, guid: GUID };
 const STATES = {
     "absent": undefined,
     "ours": OURS,
-    "ours, with the shortest lease": { ...OURS, leaseDurationMs: 2 },
+    "ours, with the shortest lease": { ...OURS, leaseDurationMs: 3 },
     "renewed since": { ...OURS, guid: OTHER_GUID },
     "released": { ...OURS, leaseDurationMs: 1 },
     "another token under our guid": { ...OURS, fencingToken: 9 },
@@ -66,6 +66,10 @@ const ROWS = {
     "a release": {
         builder: "release", lock: OPEN, more: [GUID], send: put,
         appliedIn: WITH_OUR_GUID, leaves: () => STATES.released
+    },
+    "a takeover that is given back": {
+        builder: "giveBack", lock: OPEN, more: [GUID], send: put,
+        appliedIn: WITH_OUR_GUID, leaves: () => ({ ...OURS, leaseDurationMs: 2 })
     },
     "a fail-closed release": {
         builder: "remove", lock: CLOSED, more: [GUID], send: request => dynamodb.delete(request),
@@ -137,7 +141,7 @@ test("a read is strongly consistent", () =>
 test("every export has a row, or is known to have no condition", () =>
 {
     assert.deepStrictEqual(new Set(Object.keys(requests)),
-        new Set([...Object.values(ROWS).map(row => row.builder), "RELEASED_LEASE_MS", "keyOf", "look"]));
+        new Set([...Object.values(ROWS).map(row => row.builder), "GIVEN_BACK_LEASE_MS", "RELEASED_LEASE_MS", "keyOf", "look"]));
 });
 
 support.mustEnd();

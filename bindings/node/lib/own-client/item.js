@@ -22,7 +22,20 @@ function isHeld({ guid, owner, fencingToken, leaseDurationMs })
 {
     const isLock = fencingToken !== undefined ? guid !== undefined : owner !== undefined && isGuidOfALock(guid);
 
-    return isLock && !(leaseDurationMs <= requests.RELEASED_LEASE_MS);
+    return isLock && !(leaseDurationMs <= requests.GIVEN_BACK_LEASE_MS);
+}
+
+/** @param {any} item @returns {boolean} */
+function isGivenBack({ leaseDurationMs })
+{
+    return leaseDurationMs === requests.GIVEN_BACK_LEASE_MS;
+}
+
+/** True if a waiter that replaces this item takes the lock over from a dead holder.
+ * @param {any} [item] @returns {boolean} */
+function showsDeath(item)
+{
+    return item !== undefined && (isGivenBack(item) || (isHeld(item) && !isPause(item)));
 }
 
 function isPause({ owner })
@@ -42,7 +55,7 @@ function stampOf(guid)
 /* Returns a Holder of index.d.ts, without data. */
 function holderOf(item)
 {
-    const holder = { owner: item.owner ?? "" };
+    const holder = { owner: isGivenBack(item) ? "" : item.owner ?? "" };
     const value = isHeld(item) && !isPause(item) ? stampOf(item.guid) : 0;
 
     return value > 0 ? Object.defineProperty(holder, "heldSinceUnixMs", { value }) : holder;
@@ -72,17 +85,17 @@ function infoOf(item)
  * set and the item says when it was written. */
 function restOfLease(item, trustLocalTime)
 {
-    const lease = parseInt(item.leaseDurationMs, 10) || 0;
+    const lease = isGivenBack(item) ? 0 : parseInt(item.leaseDurationMs, 10) || 0;
     const age = trustLocalTime ? Date.now() - parseInt(item.lockAcquiredTimeUnixMs, 10) : 0;
 
     return Math.max(0, lease - Math.max(0, age || 0));
 }
 
-/* True if the holder's timestamp is at least a lease behind our wall clock. As in the library, this only decides
- * whether to keep waiting. An item without a timestamp counts as alive. */
-function looksDead(item)
+/* True if the holder's timestamp is at least that many leases behind our wall clock. As in the library, this only
+ * decides whether to keep waiting. An item without a timestamp counts as alive. */
+function looksDead(item, leases = 1)
 {
-    return Date.now() - item.lockAcquiredTimeUnixMs >= item.leaseDurationMs;
+    return Date.now() - item.lockAcquiredTimeUnixMs >= leases * item.leaseDurationMs;
 }
 
-module.exports = { holderOf, infoOf, looksDead, restOfLease };
+module.exports = { holderOf, infoOf, looksDead, restOfLease, showsDeath };

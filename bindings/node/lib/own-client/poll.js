@@ -20,7 +20,8 @@ const ABORTABLE_GET = Symbol("abortable get");
 /* The release of a fail-open lock keeps its item. If somebody has deleted that, the holder may still be working. */
 function isReleased(config, item)
 {
-    return config.leaseDurationMs === undefined ? item === undefined : item?.leaseDurationMs === requests.RELEASED_LEASE_MS;
+    return config.leaseDurationMs === undefined ? item === undefined
+        : [requests.RELEASED_LEASE_MS, requests.GIVEN_BACK_LEASE_MS].includes(item?.leaseDurationMs);
 }
 
 /** Sends one read of the lock. The signal aborts it, if the client allows that.

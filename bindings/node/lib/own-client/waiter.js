@@ -9,44 +9,23 @@ const { errorOf, refusalOf, warn, warnOnce, withText } = require("../errors.js")
 const { failsClosed } = require("../implementation.js");
 const requests = require("../requests.js");
 const { isInDoubt, isRefused } = require("./failures.js");
-const { holderOf, looksDead, restOfLease } = require("./item.js");
+const { holderOf, looksDead, restOfLease, showsDeath } = require("./item.js");
 const { POLL_MS_MAX, pollForRelease, read } = require("./poll.js");
 const { sendRequest } = require("./request.js");
+const { OWN_WRITES_MS_MAX, deadHolderError, extraWaitOf, noTimestampError, waitsOf } = require("./waits.js");
 const { Watch } = require("./writes.js");
 
-/* This is DDBLOCK_TAKE_OVER_WAIT_MS of the C library. */
-const TAKE_OVER_WAIT_MS = 60000;
-
+const NO_REPLY_AHEAD = "DynamoDB has not answered an earlier call of this client for the same lock in time";
 const MAY_STAY_HELD = " (a request may have acquired this fail-closed lock, so it may stay held until it is broken)";
 
 /** @typedef {import("../deadline.js").Deadline} Deadline */
 /** @typedef {import("../implementation.js").Settings} Settings */
+/** @typedef {import("./waits.js").Terms} Terms */
 /** @typedef {import("./writes.js").Write} Write */
 
-/** @typedef {object} Terms How long to wait. If waitMs is given, it limits the wait instead of retryCount.
- * @property {number} retryCount
- * @property {number} [acquirePeriodMs]
- * @property {number} [waitMs]
- * @property {number} [takeOverWaitMs]
- * @property {Deadline} [deadline] */
-
 /** @typedef {object} Outcomes A waiter calls one of these.
- * @property {(sentMs: number, write: Write) => void} acquired Must end the write. It is called even after cancel().
+ * @property {(sentMs: number, write: Write, tookOver: boolean) => void} acquired Must end the write. It is called even after cancel().
  * @property {(error: unknown) => void} failed */
-
-/** Returns the waits of an acquisition. With a deadline, both end shortly before it, and by default last until then.
- * @param {Terms} terms */
-function waitsOf({ waitMs, takeOverWaitMs, deadline })
-{
-    if (deadline === undefined)
-    {
-        return { waitMs, takeOverWaitMs: takeOverWaitMs ?? TAKE_OVER_WAIT_MS };
-    }
-    const mostMs = deadline.waitMs;
-    const shorterMs = Math.min(waitMs ?? Infinity, mostMs);
-
-    return { waitMs: shorterMs, takeOverWaitMs: Math.min(takeOverWaitMs ?? Infinity, mostMs - shorterMs) };
-}
 
 /** @param {Settings} config */
 function warnOfStuckLock(config)
@@ -77,11 +56,13 @@ class Waiter
     #isSending = false;
     #mayBeStuck = false; /* a failed request may have written this fail-closed lock */
     #isCancelled = false;
+    #watch; /* only with waitMs or a deadline */
+    #ownWritesEndMs; /* see #refuse */
+    #lacksTimestamp = false; /* the holder may be dead without looking so, and its lease is longer than the wait */
 
     /* The rest is needed only with a deadline. */
     #deadline;
     #reading; /* aborts the read that is in flight, which would otherwise keep the process alive */
-    #watch;
     #deadHolder; /* an error, if there is too little time to take over from a holder that looks dead */
 
     /** The waiter writes the guid of config, and sets its fencingToken.
@@ -95,7 +76,7 @@ class Waiter
         this.#outcomes = outcomes;
         this.#writes = writes;
         this.#deadline = deadline;
-        this.#watch = deadline && new Watch(writes, config);
+        this.#watch = waitMs === undefined ? undefined : new Watch(writes, config);
         this.#acquirePeriodMs = acquirePeriodMs;
         this.#takeOverWaitMs = takeOverWaitMs;
         this.#polls = waitMs !== undefined && (!this.#failsClosed || acquirePeriodMs > POLL_MS_MAX);
@@ -180,9 +161,10 @@ class Waiter
      * @param {any} item */
     #saw(item)
     {
-        this.#holder = item?.leaseDurationMs > requests.RELEASED_LEASE_MS ? holderOf(item) : undefined;
+        this.#holder = item?.leaseDurationMs > requests.GIVEN_BACK_LEASE_MS ? holderOf(item) : undefined;
         this.#config.fencingToken = item === undefined ? 1 : item.fencingToken + 1;
         this.#deadHolder = undefined;
+        this.#lacksTimestamp = false;
         this.#watch?.sawFree();
         if (item === undefined)
         {
@@ -191,17 +173,13 @@ class Waiter
         }
         const restMs = restOfLease(item, this.#config.trustLocalTime);
 
-        if (this.#holder !== undefined && this.#deadline !== undefined)
+        if (this.#holder !== undefined)
         {
             this.#watch?.sawBusy(item);
-            if (looksDead(item) && restMs > this.#deadline.waitMs)
-            {
-                this.#deadHolder = errorOf("NOT_ACQUIRED", "the holder looks dead, but without the addon one call must watch its " +
-                    `lease of ${item.leaseDurationMs} ms to take the lock over: raise hardTimeoutMs to a second more than that`,
-                "ConditionalCheckFailedException");
-            }
+            this.#lacksTimestamp = item.lockAcquiredTimeUnixMs === undefined && restMs > this.#leftMs;
+            this.#deadHolder = looksDead(item) && restMs > (this.#deadline?.waitMs ?? Infinity) ? deadHolderError(item) : undefined;
         }
-        this.#after(restMs, () => this.#take(item), looksDead(item) ? this.#takeOverWaitMs : 0);
+        this.#after(restMs, () => this.#take(item), extraWaitOf(item, this.#takeOverWaitMs, this.#config.leaseDurationMs));
     }
 
     /* Ends the wait. If a request is in flight, its callback does that. A write is never aborted, because only its reply
@@ -240,9 +218,11 @@ class Waiter
     {
         if (this.#deadline !== undefined && this.#watch?.blamesOwnWrite)
         {
-            return this.#deadline.errorFor("DynamoDB has not answered an earlier call of this client for the same lock in time");
+            return this.#deadline.errorFor(NO_REPLY_AHEAD);
         }
-        return Object.assign(refusalOf("acquire", this.#deadHolder ?? cause), this.#holder && { holder: this.#holder });
+        const reason = this.#deadHolder ?? cause ?? (this.#lacksTimestamp ? noTimestampError() : undefined);
+
+        return Object.assign(refusalOf("acquire", reason), this.#holder && { holder: this.#holder });
     }
 
     /* Schedules the function next in ms milliseconds. If that time is more than extraMs past the end of the wait, the
@@ -340,7 +320,7 @@ class Waiter
             if (!error)
             {
                 this.#finish();
-                this.#outcomes.acquired(sentMs, write);
+                this.#outcomes.acquired(sentMs, write, showsDeath(before));
                 return;
             }
             write.end();
@@ -437,23 +417,35 @@ class Waiter
         }
     }
 
-    /* Fails because the lock is busy. With a deadline, it first finds out whether another call's write was the reason. */
+    /* Fails because the lock is busy. It first finds out whether another call's write was the reason. */
     #refuse(cause)
     {
-        if (this.#watch === undefined)
+        if (this.#watch === undefined || (this.#deadline === undefined && !this.#watch.hasSuspects))
         {
             this.#fail(this.#busyError(cause));
             return;
         }
         this.#stopTimers();
+        this.#ownWritesEndMs ??= performance.now() + OWN_WRITES_MS_MAX;
+        const leftMs = () => this.#deadline?.waitMs ?? Math.max(0, this.#ownWritesEndMs - performance.now());
+
+        if (this.#deadline === undefined)
+        {
+            this.#endTimer = new Timer(() =>
+            {
+                this.#isCancelled = true;
+                this.#fail(errorOf("UNAVAILABLE", NO_REPLY_AHEAD));
+            }, leftMs());
+        }
         void this.#watch.settle().then(mayBeFree => soon(() =>
         {
             if (this.#isCancelled)
             {
                 return;
             }
-            if (mayBeFree && this.#deadline?.waitMs)
+            if (mayBeFree && leftMs() > 0)
             {
+                this.#stopTimers();
                 this.#watch?.sawFree();
                 this.start();
             }

@@ -1,5 +1,5 @@
 /* writes.js - a client's acquisitions and releases that are still waiting for their replies. A lock can look busy only
- * because of such a write, and a call with a hard timeout must then report the outage instead. */
+ * because of such a write, and a call with a timeout must then wait for it, or report the outage. */
 "use strict";
 
 const { isDeepStrictEqual } = require("util");
@@ -134,6 +134,12 @@ class Watch
     get looksBusy()
     {
         return this.#suspects !== undefined;
+    }
+
+    /** @returns {boolean} */
+    get hasSuspects()
+    {
+        return Boolean(this.#suspects?.length);
     }
 
     /** True if the lock looks busy, but perhaps no call has ever got it.

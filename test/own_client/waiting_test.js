@@ -1,0 +1,149 @@
+/* waiting_test.js - what a waiter of the program's own client makes of dead holders and of its client's own writes, on virtual
+ * time. */
+"use strict";
+
+const assert = require("assert");
+const test = require("node:test");
+
+const { Clock } = require("./clock.js");
+const { START_UNIX_MS, loadPackage } = require("./package.js");
+
+const LEASE_MS = 6000;
+const REPLY_MS = 5;
+
+const host = { clock: new Clock(), random: () => 0.5 };
+const { FailOpen } = loadPackage(host);
+
+/* A client on a new clock. Its table is a mock that applies every put, after putMs. */
+class Scenario
+{
+    clock = new Clock();
+    /** @type {Record<string, any>} */
+    items = {};
+    putMs = REPLY_MS;
+
+    /** @param {number} [leaseDurationMs] */
+    constructor(leaseDurationMs = LEASE_MS)
+    {
+        const dynamodb = {
+            get: ({ Key }, done) => done(null, { Item: this.items[Key.id] }),
+            put: ({ Item }, done) => this.clock.setTimeout(() =>
+            {
+                this.items[Item.id] = Item;
+                done();
+            }, this.putMs),
+            delete: assert.fail
+        };
+
+        host.clock = this.clock;
+        this.client = new FailOpen({ dynamodb, lockTable: "locks", partitionKey: "id", leaseDurationMs, owner: "us" });
+    }
+
+    /** Without silentMs, the holder writes no timestamp.
+     * @param {string} id @param {number} leaseDurationMs @param {number} [silentMs] */
+    putHolder(id, leaseDurationMs, silentMs)
+    {
+        this.items[id] = {
+            id, owner: "other", guid: Buffer.of(1), fencingToken: 7, leaseDurationMs,
+            ...silentMs !== undefined && { lockAcquiredTimeUnixMs: START_UNIX_MS + this.clock.nowMs - silentMs }
+        };
+    }
+
+    /** Resolves to the lock or the error that the call has after that time, or to undefined.
+     * @param {Promise<any>} call @param {number} ms */
+    async outcome(call, ms)
+    {
+        let outcome;
+
+        void call.catch(error => error).then(result => { outcome = result; });
+        await this.clock.pass(ms);
+        return outcome;
+    }
+
+    /** @param {number} ms */
+    tryOnce(ms)
+    {
+        return this.outcome(this.client.acquireLock("a", { waitMs: 0 }), ms);
+    }
+}
+
+test("a lease of over a minute is waited for after two leases of silence", async () =>
+{
+    const scenario = new Scenario();
+    const longMs = 65000;
+
+    scenario.putHolder("a", longMs, longMs + 1000);
+    assert.strictEqual((await scenario.tryOnce(10)).code, "FailedToAcquireLock");
+    scenario.putHolder("a", longMs, 2 * longMs + 1000);
+    assert.strictEqual((await scenario.tryOnce(longMs + 100)).fencingToken, 8);
+});
+
+test("a holder without a timestamp gets no extra wait, and the error says why", async () =>
+{
+    const scenario = new Scenario();
+
+    scenario.putHolder("a", LEASE_MS);
+    assert.match((await scenario.tryOnce(10)).originalError.message, /writes no timestamp/);
+    scenario.putHolder("a", LEASE_MS, 0);
+    assert.strictEqual((await scenario.tryOnce(10)).originalError, undefined);
+});
+
+test("a try gets the lock after its client's background release", async () =>
+{
+    const scenario = new Scenario();
+
+    void (await scenario.tryOnce(10)).release();
+    assert.strictEqual((await scenario.tryOnce(100)).fencingToken, 2);
+});
+
+test("a try behind a release without a reply reports the outage", async () =>
+{
+    const scenario = new Scenario(60000);
+    const lock = await scenario.tryOnce(10);
+
+    scenario.putMs = 50000;
+    void lock.release();
+    assert.strictEqual((await scenario.tryOnce(5100)).status, "UNAVAILABLE");
+});
+
+test("a lock that was given back is taken at once, and a release ends that", async () =>
+{
+    const scenario = new Scenario();
+
+    scenario.putHolder("a", 2);
+    const lock = await scenario.outcome(scenario.client.acquireLock("a", { waitMs: 0, takeOverWaitMs: 0 }), 10);
+
+    await scenario.outcome(lock.release(), 10);
+    assert.strictEqual(scenario.items.a.leaseDurationMs, 1);
+});
+
+test("a group that fails gives back only what it has taken over", async () =>
+{
+    const scenario = new Scenario();
+
+    scenario.putHolder("a", 1000, 5000);
+    scenario.putHolder("b", 2);
+    scenario.putHolder("c", 1);
+    scenario.putHolder("d", 60000, 0);
+    assert.strictEqual((await scenario.outcome(scenario.client.acquireLocks([..."abcd"], { waitMs: 0 }), 2000)).id, "d");
+    assert.deepStrictEqual([..."abc"].map(id => [scenario.items[id].fencingToken, scenario.items[id].leaseDurationMs]),
+        [[8, 2], [8, 2], [8, 1]]);
+});
+
+test("a takeover whose reply comes after the hard timeout is given back", async () =>
+{
+    const scenario = new Scenario();
+
+    scenario.putHolder("a", 2);
+    scenario.putMs = 800;
+    assert.strictEqual((await scenario.outcome(scenario.client.acquireLock("a", { hardTimeoutMs: 500 }), 3000)).status, "UNAVAILABLE");
+    assert.deepStrictEqual([scenario.items.a.fencingToken, scenario.items.a.leaseDurationMs], [8, 2]);
+});
+
+test("a lease of 2 ms becomes 3 ms", async () =>
+{
+    const scenario = new Scenario(2);
+
+    await scenario.tryOnce(10);
+    assert.strictEqual(scenario.items.a.leaseDurationMs, 3);
+});
