@@ -35,6 +35,7 @@ ddblock_status contender_acquire_start(ddblock_store *store, const struct locati
     options.poll_period_ms = POLL_MS;
     ddblock_acquire_options_init(&acquire);
     acquire.wait_ms = wait_ms;
+    acquire.take_over_wait_ms = 0; /* a trial decides by wait_ms alone whether it may take over */
     status = ddblock_client_open(store, &options, &client, error);
     if (status == DDBLOCK_OK) {
         status = ddblock_acquire_start(client, &id, &acquire, ret_lock, error);

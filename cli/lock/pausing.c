@@ -28,6 +28,7 @@ enum { CONFIRM_MS = 20000 };
 struct pass {
     struct pausing *pausing;
     struct instant end;                     /* when the wait ends */
+    struct instant take_overs_end;          /* when the extra wait for dead holders ends */
     ddblock_lock *slots[DDBLOCK_LIMIT_MAX]; /* NULL: not started, or failed */
     /* The result of each slot's last renewal. If it failed, the library is retrying it. */
     ddblock_status renewals[DDBLOCK_LIMIT_MAX];
@@ -50,16 +51,27 @@ ddblock_status pausing_open_client(struct pausing *pausing, ddblock_store *store
     return ddblock_client_open(store, &own, &pausing->client, error);
 }
 
+static int64_t ms_until(struct instant from, struct instant to)
+{
+    return instant_is_never(to) ? DDBLOCK_FOREVER : duration_to_ms(instant_until(from, to));
+}
+
 static void start_slot(struct pass *pass, uint32_t slot)
 {
     struct pausing *pausing = pass->pausing;
     ddblock_error *result = &pausing->results[slot];
+    struct instant now = clock_now();
     ddblock_acquire_options options;
 
     ddblock_acquire_options_init(&options);
-    options.wait_ms = instant_is_never(pass->end)
-                          ? DDBLOCK_FOREVER
-                          : duration_to_ms(instant_until(clock_now(), pass->end));
+    options.wait_ms = ms_until(now, pass->end);
+    /* The default would grow with our lease, which is the length of the pause. */
+    options.take_over_wait_ms =
+        ms_until(instant_before(now, pass->end) ? pass->end : now, pass->take_overs_end);
+    if (slot == 0) { /* a dead writer had all slots, so watch them together */
+        options.next = pausing->ids + 1;
+        options.next_count = pausing->count - 1;
+    }
     options.data = pausing->reason;
     options.data_size = pausing->reason != NULL ? strlen(pausing->reason) : 0;
     result->status = ddblock_acquire_start(pausing->client, &pausing->ids[slot], &options,
@@ -151,6 +163,9 @@ static void take_slots(struct pass *pass)
     wait_for_slot(pass, 0);
     if (pass->slots[0] == NULL) {
         pass->end = clock_now();
+        pass->take_overs_end =
+            instant_min(pass->take_overs_end,
+                        instant_add(pass->end, duration_from_ms(DDBLOCK_TAKE_OVER_WAIT_MS)));
     }
     for (uint32_t slot = 1; slot < count; slot++) {
         start_slot(pass, slot);
@@ -228,7 +243,11 @@ void pausing_run(struct pausing *pausing)
                              : instant_add(clock_now(), duration_from_ms(pausing->wait_ms));
 
     for (int i = 0; i < 2; i++) {
-        struct pass pass = {.pausing = pausing, .end = end};
+        struct pass pass = {
+            .pausing = pausing,
+            .end = end,
+            .take_overs_end = instant_add(end, duration_from_ms(DDBLOCK_TAKE_OVER_WAIT_MS)),
+        };
 
         take_slots(&pass);
         confirm_slots(&pass);

@@ -1,6 +1,7 @@
 add_c_tests(LABEL offline)
 wrap(engine_allocations_test malloc calloc realloc strdup)
 wrap(engine_dead_test boot_id_read)
+wrap(engine_extra_wait_test clock_now)
 wrap(engine_hard_timeout_list_test clock_now)
 wrap(engine_hard_timeout_test clock_now)
 wrap(engine_many_test malloc calloc realloc strdup free)

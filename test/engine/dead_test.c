@@ -109,7 +109,7 @@ TEST_WITH(one_try_may_wait_for_a_holder_that_looks_dead, set_up, tear_down)
     expect_taken_over(f, lock);
 }
 
-TEST_WITH(only_a_job_waits_for_it_by_default, set_up, tear_down)
+TEST_WITH(every_acquisition_waits_for_it_by_default, set_up, tear_down)
 {
     struct fixture *f = *state;
     ddblock_acquire_options options;
@@ -119,11 +119,11 @@ TEST_WITH(only_a_job_waits_for_it_by_default, set_up, tear_down)
     (void)poll(NULL, 0, LEASE_MS + 20);
     ddblock_acquire_options_init(&options);
     options.wait_ms = 0;
+    options.take_over_wait_ms = 0;
     assert_int_equal(ddblock_acquire(f->clients[1], &f->id, &options, &lock, &error),
                      DDBLOCK_NOT_ACQUIRED);
     assert_contains(error.message, "; the holder looks dead: set take_over_wait_ms to");
-    options.every_ms = 3600000;
-    assert_int_equal(ddblock_acquire(f->clients[1], &f->id, &options, &lock, NULL), DDBLOCK_OK);
+    assert_int_equal(try_once(f, DDBLOCK_AUTO, &lock), DDBLOCK_OK);
     expect_taken_over(f, lock);
 }
 

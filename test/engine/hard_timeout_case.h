@@ -42,7 +42,7 @@ static int set_up(void **state)
 
 #define CASE(name) TEST_WITH(name, set_up, still_tear_down)
 
-static void use_client(ddblock_kind kind, int64_t settle_ms)
+static inline void use_client(ddblock_kind kind, int64_t settle_ms)
 {
     ddblock_client_options options;
 
@@ -73,7 +73,7 @@ static ddblock_lock *call_with(ddblock_acquire_options options)
     return lock;
 }
 
-static ddblock_lock *call(void)
+static inline ddblock_lock *call(void)
 {
     return call_with(within(HARD_MS, DDBLOCK_AUTO));
 }
@@ -86,13 +86,13 @@ static void answers(void)
     carry_out_all(f);
 }
 
-static void stalls(void)
+static inline void stalls(void)
 {
     turn(f);
 }
 
 /* A healthy store that takes 20 ms for each request. */
-static void answers_slowly(void)
+static inline void answers_slowly(void)
 {
     turn(f);
     if (f->fake.sent_count > 0 && !instant_before(f->host.now, reply_at)) {
@@ -105,7 +105,7 @@ static void answers_slowly(void)
     }
 }
 
-static void fail_oldest(ddblock_status status, const char *message)
+static inline void fail_oldest(ddblock_status status, const char *message)
 {
     size_t last = (f->fake.replies_first + f->fake.replies_count) % FAKE_REQUESTS_MAX;
 
@@ -113,7 +113,7 @@ static void fail_oldest(ddblock_status status, const char *message)
     strcpy(f->fake.replies[last].message, message);
 }
 
-static void throttles(void)
+static inline void throttles(void)
 {
     turn(f);
     while (f->fake.sent_count > 0) {
@@ -131,7 +131,7 @@ static void pass(int64_t ms, behaviour store)
 }
 
 /* Carries out the oldest request, but leaves it without a reply. */
-static void apply_silently(void)
+static inline void apply_silently(void)
 {
     struct outcome ignored = {0};
 
@@ -169,7 +169,7 @@ static void put_holder(int64_t age_ms)
     };
 }
 
-static void put_dead_holder(void)
+static inline void put_dead_holder(void)
 {
     put_holder(60000);
 }

@@ -291,7 +291,7 @@ static void choose(struct host *host, enum command_kind kind)
 
     *command = (struct command){.kind = kind, .lock = rng_chance(rng, 200), .lock_count = 1};
     ddblock_acquire_options_init(&command->options);
-    command->options.take_over_wait_ms = 0;
+    command->options.take_over_wait_ms = rng_chance(rng, 500) ? DDBLOCK_AUTO : 0;
     command->options.limit = rng_chance(rng, 800) ? fleet->limit : 1;
     if (rng_chance(rng, fleet->patient)) {
         command->options.wait_ms = DDBLOCK_FOREVER;
@@ -377,7 +377,7 @@ struct command commands_choose_job(struct host *host)
         options->limit = host->fleet->limit;
         options->exclusive = options->limit > 1 && rng_chance(rng, 500);
         job.lock_count = rng_chance(rng, 200) ? LOCKS : 1;
-    } else {
+    } else if (rng_chance(rng, 500)) {
         options->every_ms = FLEET_DAY_MS;
     }
     options->fair = (options->limit == 1 || options->exclusive) && rng_chance(rng, 500);

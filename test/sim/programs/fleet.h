@@ -38,6 +38,7 @@ struct command {
     bool killed;  /* its process has died; it only runs on to free its memory */
     int64_t started_ns;
     int64_t credentials_ns; /* its store cannot send before then */
+    bool met_silent_holder; /* by some clock, a holder had let its lease end */
     bool has_failed;        /* the program has got a failure, with a hard timeout */
     int64_t closing_ns;     /* when it began to close its store */
 

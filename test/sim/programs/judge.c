@@ -225,6 +225,15 @@ static bool is_prefetch(const struct message *message)
     return message->write == WRITE_NONE && message->request.poll_ms == 0;
 }
 
+static bool may_look_dead(const struct fleet *fleet, const struct record *record)
+{
+    int64_t latest_ms =
+        (WALL_START_NS + fleet->world->now_ns) / MS_NS + 2 * fleet->skew_ms + DRIFT_MS_MAX;
+
+    return judge_has_holder(record) &&
+           latest_ms >= record->acquired_time_unix_ms + record->lease_ms;
+}
+
 /* A program that gives up in doubt cannot know whether its take-over was applied, and may warn. */
 void judge_request(struct host *host, const struct message *message)
 {
@@ -237,6 +246,7 @@ void judge_request(struct host *host, const struct message *message)
         of_holder = item->pause_tokens[i] != message->request.observed_token;
     }
     host->command.took[message->item].may_report |= of_holder;
+    host->command.met_silent_holder |= may_look_dead(host->fleet, &item->record);
 }
 
 /* ------------------------------------------------------------------ what programs are told */
@@ -277,6 +287,21 @@ void judge_unfinished_write(struct host *host)
             16, "closing the store does not wait for the clean-up");
 }
 
+/* By default, a program waits beyond its timeout for a holder that looks dead. It can meet one in
+ * the first slot of each lock, and then one in the others. */
+static int64_t extra_wait_ms(const struct host *host)
+{
+    const struct command *command = &host->command;
+    bool is_pausing = command->kind == COMMAND_PAUSE;
+    bool may_wait = is_pausing || command->options.take_over_wait_ms != 0;
+    int64_t turns = (int64_t)command->lock_count * (command->options.limit > 1 ? 2 : 1);
+    int64_t giving_way_ms = command->options.fair || is_pausing ? RECOVERY_MS : 0;
+
+    return may_wait && command->met_silent_holder
+               ? turns * (host->fleet->world->lease_ms + giving_way_ms)
+               : 0;
+}
+
 void judge_answer(struct host *host, ddblock_status status)
 {
     const struct command *command = &host->command;
@@ -295,7 +320,7 @@ void judge_answer(struct host *host, ddblock_status status)
         return;
     }
     if (wait_ms != DDBLOCK_FOREVER) {
-        require(host, waited_ns <= wait_ms * MS_NS + MOMENT_NS, 5,
+        require(host, waited_ns <= (wait_ms + extra_wait_ms(host)) * MS_NS + MOMENT_NS, 5,
                 "an answer comes long after the timeout");
     } else if (command->kind == COMMAND_RUN) {
         require(host, status == DDBLOCK_OK || status == DDBLOCK_DONE, 5,
