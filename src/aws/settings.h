@@ -19,9 +19,7 @@ struct aws_settings {
      * the credentials of the earlier store. */
     bool may_inherit;
     bool ignores_environment; /* see environment_is_ignored() */
-    /* The last credentials came from the instance's metadata service. Only the provider's thread
-     * uses this. */
-    bool uses_imds;
+    bool had_credentials;     /* only the provider's thread uses this */
 };
 
 /* What a message says instead of "… is not set" if the environment is ignored. */

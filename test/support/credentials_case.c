@@ -84,7 +84,8 @@ void case_ask(struct credentials_case *c)
     credentials_destroy(c->credentials);
     c->credentials = NULL;
     c->error = (ddblock_error){0};
-    c->answer = credentials_from_chain(settings, &c->credentials, &c->error);
+    c->answer =
+        credentials_from_chain(settings, &(credentials_source *){NULL}, &c->credentials, &c->error);
     aws_settings_destroy(settings);
     assert_lacks(c->error.message, MARK);
     assert_lacks(c->log, MARK);

@@ -30,6 +30,7 @@ static bool is_blind(const struct aws_settings *settings, credentials_source *so
 }
 
 enum credentials_answer credentials_from_chain(const struct aws_settings *settings,
+                                               credentials_source **kept,
                                                struct credentials **ret_credentials,
                                                ddblock_error *error)
 {
@@ -42,12 +43,18 @@ enum credentials_answer credentials_from_chain(const struct aws_settings *settin
     for (size_t i = 0; i < SOURCES; i++) {
         enum credentials_answer answer;
 
-        if (is_skipped(settings, sources[i])) {
+        if (*kept != NULL ? sources[i] != *kept : is_skipped(settings, sources[i])) {
             continue;
         }
         error->message[0] = '\0';
         answer = sources[i](settings, ret_credentials, error);
-        if (answer != CREDENTIALS_ABSENT) {
+        if (answer == CREDENTIALS_FOUND) {
+            *kept = sources[i];
+        } else if (answer == CREDENTIALS_ABSENT && *kept != NULL &&
+                   error->status == DDBLOCK_NO_CREDENTIALS) {
+            status_append(error, "to use another source of credentials, restart the program");
+        }
+        if (answer != CREDENTIALS_ABSENT || *kept != NULL) {
             /* Report a source's invalid setting as missing credentials, since DDBLOCK_INVALID would
              * blame the caller's arguments. */
             if (error->status == DDBLOCK_INVALID && sources[i] != credentials_from_callback) {

@@ -11,7 +11,4 @@
 ddblock_status imds_find_url(const struct aws_settings *settings, struct url *ret_url,
                              ddblock_error *error);
 
-/* True if the credentials came from the metadata service. */
-bool imds_is_source_of(const struct credentials *credentials);
-
 #endif

@@ -1,0 +1,130 @@
+/* renewal_test.c - which credentials a store's provider accepts after its first ones. */
+#include "support/testing.h"
+
+#include <semaphore.h>
+
+#include "aws/credentials/provider.h"
+#include "support/credentials_case.h"
+
+#define ROLE_REPLY                                                                                 \
+    "{\"Code\":\"Success\",\"AccessKeyId\":\"MACHINE\",\"SecretAccessKey\":\"" KEY                 \
+    "\",\"Token\":\"" TOKEN "\",\"Expiration\":\"" FUTURE "\"}"
+
+static struct credentials_case c;
+static struct aws_settings *settings;
+static struct provider *provider;
+static sem_t answers;
+
+static void count_answer(void *user)
+{
+    (void)user;
+    (void)sem_post(&answers);
+}
+
+static void open_provider(void)
+{
+    settings = aws_settings_create(&c.options, &c.environment);
+    assert_non_null(settings);
+    provider = provider_create(settings);
+    assert_non_null(provider);
+    assert_int_equal(sem_init(&answers, 0, 0), 0);
+    provider_notify(provider, count_answer, NULL);
+}
+
+/* Begins in a container whose role can be fetched twice. */
+static void begin_with_a_role(void)
+{
+    case_begin(&c);
+    case_reply(&c, 200, ROLE_REPLY);
+    case_reply(&c, 200, ROLE_REPLY);
+    case_serve(&c);
+    case_set(&c, "AWS_CONTAINER_CREDENTIALS_FULL_URI", c.url);
+    open_provider();
+}
+
+static void end(void)
+{
+    provider_destroy(provider, false);
+    aws_settings_destroy(settings);
+    (void)sem_destroy(&answers);
+    case_end(&c);
+}
+
+/* Waits for the source's answer. Returns the new key, or "" if there is none. */
+static const char *await_key(void)
+{
+    credentials_destroy(c.credentials);
+    c.credentials = NULL;
+    c.error = (ddblock_error){0};
+    while (sem_wait(&answers) != 0) {
+    }
+    (void)provider_hear(provider, &c.credentials, &c.error);
+    return c.credentials != NULL ? c.credentials->access_key_id : "";
+}
+
+static const char *renew(void)
+{
+    provider_ask(provider);
+    return await_key();
+}
+
+static void write_keys(const char *id, const char *secret)
+{
+    char text[128];
+
+    snprintf(text, sizeof(text), "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n",
+             id, secret);
+    case_write(&c, ".aws/credentials", text);
+}
+
+TEST(new_keys_in_the_files_do_not_replace_the_machines_role)
+{
+    begin_with_a_role();
+    assert_string_equal(renew(), "MACHINE");
+    write_keys("FILE", KEY);
+    assert_string_equal(renew(), "MACHINE");
+    end();
+}
+
+TEST(the_machines_role_does_not_fill_a_gap_in_the_files)
+{
+    begin_with_a_role();
+    write_keys("FIRST", KEY);
+    assert_string_equal(renew(), "FIRST");
+    case_write(&c, ".aws/credentials", "");
+    assert_string_equal(renew(), "");
+    assert_int_equal(c.error.status, DDBLOCK_NO_CREDENTIALS);
+    assert_contains(c.error.message, "~/.aws/credentials; to use another source");
+    write_keys("SECOND", KEY);
+    assert_string_equal(renew(), "SECOND");
+    case_expect_requests(&c, 0);
+    end();
+}
+
+TEST(a_source_that_has_only_failed_is_not_kept)
+{
+    begin_with_a_role();
+    write_keys("", "");
+    assert_string_equal(renew(), "");
+    case_write(&c, ".aws/credentials", "");
+    assert_string_equal(renew(), "MACHINE");
+    end();
+}
+
+TEST(an_instances_service_that_stops_listening_has_an_outage)
+{
+    case_begin(&c);
+    case_reply(&c, 200, "token");
+    case_reply(&c, 200, "role");
+    case_reply(&c, 200, ROLE_REPLY);
+    case_serve(&c);
+    case_set(&c, "AWS_EC2_METADATA_DISABLED", "false");
+    case_set(&c, "AWS_EC2_METADATA_SERVICE_ENDPOINT", c.url);
+    open_provider();
+    assert_string_equal(renew(), "MACHINE");
+    http_server_stop(c.server);
+    c.server = NULL;
+    assert_string_equal(renew(), "");
+    assert_int_equal(c.error.status, DDBLOCK_UNAVAILABLE);
+    end();
+}
