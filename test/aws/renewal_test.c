@@ -2,6 +2,7 @@
 #include "support/testing.h"
 
 #include <semaphore.h>
+#include <unistd.h>
 
 #include "aws/credentials/provider.h"
 #include "support/credentials_case.h"
@@ -126,5 +127,33 @@ TEST(an_instances_service_that_stops_listening_has_an_outage)
     c.server = NULL;
     assert_string_equal(renew(), "");
     assert_int_equal(c.error.status, DDBLOCK_UNAVAILABLE);
+    end();
+}
+
+/* A check that comes too soon after the last answer does nothing, so this repeats it. */
+static const char *check_after_a_wrong_signature(void)
+{
+    int count = 0;
+
+    while (sem_getvalue(&answers, &count) == 0 && count == 0) {
+        provider_check_secret(provider, true);
+        (void)usleep(1000);
+    }
+    return await_key();
+}
+
+TEST(after_a_wrong_signature_only_the_former_key_may_change_both_parts)
+{
+    case_begin(&c);
+    open_provider();
+    write_keys("OLD", "old");
+    assert_string_equal(renew(), "OLD");
+    write_keys("NEW", "mistyped");
+    assert_string_equal(renew(), "NEW");
+    assert_string_equal(renew(), "NEW");
+    write_keys("OTHER", "other");
+    assert_string_equal(check_after_a_wrong_signature(), "");
+    write_keys("OLD", "old");
+    assert_string_equal(check_after_a_wrong_signature(), "OLD");
     end();
 }
