@@ -129,6 +129,32 @@ static const char *find_in(const char *const *variables, const char *name)
     return NULL;
 }
 
+/* Finds a variable that names credentials in an environment that must be ignored. Its value is not
+ * used, so the caller of a set-uid program can make it fail, but cannot choose its account. */
+static const char *find_ignored_source(void)
+{
+    static const char *const variables[] = {
+        "AWS_ACCESS_KEY_ID",
+        "AWS_CONFIG_FILE",
+        "AWS_CONTAINER_CREDENTIALS_FULL_URI",
+        "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI",
+        "AWS_DEFAULT_PROFILE",
+        "AWS_PROFILE",
+        "AWS_SECRET_ACCESS_KEY",
+        "AWS_SHARED_CREDENTIALS_FILE",
+        "AWS_WEB_IDENTITY_TOKEN_FILE",
+    };
+
+    for (size_t i = 0; i < ARRAY_SIZE(variables); i++) {
+        const char *value = getenv(variables[i]);
+
+        if (value != NULL && value[0] != '\0' && strcmp(value, "/dev/null") != 0) {
+            return variables[i];
+        }
+    }
+    return NULL;
+}
+
 struct aws_settings *aws_settings_create(const ddblock_dynamodb_options *options,
                                          const struct environment *environment)
 {
@@ -145,6 +171,8 @@ struct aws_settings *aws_settings_create(const ddblock_dynamodb_options *options
     settings->base.ignores_environment =
         environment_is_ignored() &&
         (options->environment == NULL || options->environment[0] == NULL);
+    settings->base.ignored_source =
+        settings->base.ignores_environment ? find_ignored_source() : NULL;
     ok = copy_options(&settings->base.options);
     for (size_t i = 0; i < NAMES; i++) {
         const char *value = options->environment != NULL ? find_in(options->environment, names[i])

@@ -18,8 +18,9 @@ struct aws_settings {
     /* The store may have been reopened by a binding, whose credentials function then first returns
      * the credentials of the earlier store. */
     bool may_inherit;
-    bool ignores_environment; /* see environment_is_ignored() */
-    bool had_credentials;     /* only the provider's thread uses this */
+    bool ignores_environment;   /* see environment_is_ignored() */
+    const char *ignored_source; /* an ignored variable that names credentials, or NULL */
+    bool had_credentials;       /* only the provider's thread uses this */
 };
 
 /* What a message says instead of "… is not set" if the environment is ignored. */

@@ -9,6 +9,15 @@
     "\"" KEY "\",\"Token\":\"" TOKEN "\",\"Expiration\":\"" FUTURE "\"}"
 #define SOURCE "the instance metadata service"
 
+static bool is_privileged;
+
+/* A really privileged program would also ignore the variable that names our server. */
+bool __wrap_environment_is_ignored(void);
+bool __wrap_environment_is_ignored(void)
+{
+    return is_privileged;
+}
+
 static void begin(struct credentials_case *c)
 {
     case_serve(c);
@@ -51,6 +60,44 @@ TEST(only_true_switches_it_off)
     begin(&c);
     case_set(&c, "AWS_EC2_METADATA_DISABLED", "1");
     case_expect_found(&c, "ID", KEY, TOKEN, FUTURE_MS, SOURCE);
+    case_end(&c);
+}
+
+TEST(a_privileged_program_refuses_the_role_if_its_environment_names_other_credentials)
+{
+    static const char *const variables[] = {
+        "AWS_ACCESS_KEY_ID",
+        "AWS_SECRET_ACCESS_KEY",
+        "AWS_PROFILE",
+        "AWS_DEFAULT_PROFILE",
+        "AWS_CONFIG_FILE",
+        "AWS_SHARED_CREDENTIALS_FILE",
+        "AWS_WEB_IDENTITY_TOKEN_FILE",
+        "AWS_CONTAINER_CREDENTIALS_FULL_URI",
+        "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI",
+    };
+    struct credentials_case c;
+
+    case_begin(&c);
+    case_reply(&c, 200, "t");
+    case_reply(&c, 200, "role");
+    case_reply(&c, 200, GOOD);
+    begin(&c);
+    is_privileged = true;
+    for (size_t i = 0; i < ARRAY_SIZE(variables); i++) {
+        assert_int_equal(setenv(variables[i], "", 1), 0);
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(variables); i++) {
+        assert_int_equal(setenv(variables[i], MARK, 1), 0);
+        case_expect_absent(&c, variables[i]);
+        assert_int_equal(unsetenv(variables[i]), 0);
+    }
+    case_expect_requests(&c, 0);
+
+    assert_int_equal(setenv("AWS_PROFILE", "", 1), 0);
+    assert_int_equal(setenv("AWS_CONFIG_FILE", "/dev/null", 1), 0);
+    case_expect_found(&c, "ID", KEY, TOKEN, FUTURE_MS, SOURCE);
+    is_privileged = false;
     case_end(&c);
 }
 

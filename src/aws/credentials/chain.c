@@ -46,6 +46,13 @@ enum credentials_answer credentials_from_chain(const struct aws_settings *settin
         if (*kept != NULL ? sources[i] != *kept : is_skipped(settings, sources[i])) {
             continue;
         }
+        if (sources[i] == credentials_from_imds && settings->ignored_source != NULL) {
+            buffer_append_format(&reasons,
+                                 "; %s is set, so the instance's role may be the wrong one: pass "
+                                 "credentials as options, or unset it",
+                                 settings->ignored_source);
+            break;
+        }
         error->message[0] = '\0';
         answer = sources[i](settings, ret_credentials, error);
         if (answer == CREDENTIALS_FOUND) {
