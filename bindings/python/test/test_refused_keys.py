@@ -106,3 +106,24 @@ def test_keys_that_expire_while_a_table_is_created_are_replaced(account, locks):
     account.server.before = expire_at_first_request
     with pytest.raises(ddblock.Error, match="signed with NEW"):
         locks.create_table()
+
+
+def test_a_store_waits_for_its_instances_service_instead_of_using_new_files(
+    home, account, services, monkeypatch, caplog
+):
+    def refuse(request):
+        request.answer(400, {"__type": "com.amazon.coral.service#ExpiredTokenException"})
+
+    configure(home, "")
+    monkeypatch.setenv("AWS_EC2_METADATA_SERVICE_ENDPOINT", services.url)
+    monkeypatch.setenv("AWS_EC2_METADATA_DISABLED", "false")
+    store = ddblock.dynamodb("locks", endpoint=account.server.url)
+    with ThreadPoolExecutor() as threads, store:
+        store.lock("a").acquire(timeout=60).release()
+        account.write_profile()
+        services.status = 503
+        account.server.before = refuse
+        waiter = threads.submit(store.lock("a").acquire, timeout=60)
+        eventually(lambda: waiter.done() or "still trying" in caplog.text)
+        assert not waiter.done()
+    assert {request.signer[0] for _, _, request in account.server.seen} == {"SERVICE"}

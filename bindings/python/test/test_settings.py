@@ -140,6 +140,17 @@ def test_an_error_does_not_quote_an_indented_secret(home):
     assert "s3cret" not in str(raised.value)
 
 
+def test_an_error_does_not_quote_a_password_that_passes_for_the_proxy(home, dynamodb, monkeypatch):
+    configure(home, "[default]\n" + keys("USUAL"))
+    name = "s3cret" * 11  # too long for DNS, so no query is sent
+    monkeypatch.setenv("http_proxy", f"http://ann:p@{name}#1@127.0.0.1:1")
+    monkeypatch.setenv("AWS_MAX_ATTEMPTS", "1")
+    monkeypatch.delenv("NO_PROXY", raising=False)  # Outside Linux, the tests have it.
+    with pytest.raises(ddblock.Error, match="cannot reach") as raised:
+        show(endpoint=dynamodb.url)
+    assert "s3cret" not in str(raised.value)
+
+
 @pytest.mark.needs("linux build", "the portable build has the network in Python")
 def test_the_build_for_linux_imports_nothing_for_the_network(home, dynamodb, python):
     configure(home, "[default]\n" + command("COMMAND"))
