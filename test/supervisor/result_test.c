@@ -75,6 +75,18 @@ TEST(the_sigkill_of_the_keeper_is_no_crash)
     world_finish(&w);
 }
 
+TEST(a_broken_fail_closed_lock_ends_the_job_and_that_is_no_crash)
+{
+    struct world w;
+
+    START(&w, .fail_closed = true);
+    world_lose_lock(at(&w, 100));
+    EXPECT(&w, "100 TERM all\n"
+               "100 say lost\n"
+               "350 KILL all\n"
+               "350 release: lost, 76\n");
+}
+
 TEST(a_recorded_run_that_was_asked_to_end_does_not_exit_with_0)
 {
     static const struct {
