@@ -1,4 +1,6 @@
 /* ddblock_job.c - the public functions that record and read the outcomes of jobs. */
+#include "base/clock.h"
+#include "conventions/pause.h"
 #include "ddblock/ddblock.h"
 
 #include <assert.h>
@@ -67,8 +69,12 @@ ddblock_status ddblock_show_job(ddblock_store *store, const ddblock_id *id, ddbl
                                 ddblock_job *ret_job, ddblock_error *error)
 {
     struct job_schedule schedule;
+    ddblock_status status = show_with_schedule(store, id, ret_info, ret_job, &schedule, error);
 
-    return show_with_schedule(store, id, ret_info, ret_job, &schedule, error);
+    if (status == DDBLOCK_OK) {
+        *ret_info = info_after_pause(ret_info, clock_wall_ms());
+    }
+    return status;
 }
 
 const struct job_schedule *list_schedule(const ddblock_list *list)

@@ -136,7 +136,7 @@ static ddblock_status break_shown(ddblock_store *store, const ddblock_id *id,
         if (status != DDBLOCK_NOT_ACQUIRED) {
             return status;
         }
-        status = ddblock_show(store, id, &now, error);
+        status = pause_show_stored(store, id, &now, error);
         if (status != DDBLOCK_OK) {
             return status;
         }
@@ -183,7 +183,7 @@ static ddblock_status show_and_break(ddblock_store *store, const struct location
     char holder[HOLDER_TEXT_SIZE];
     ddblock_status status;
 
-    status = ddblock_show(store, &id, &info, error);
+    status = pause_show_stored(store, &id, &info, error);
     if (status != DDBLOCK_OK) {
         return status;
     }

@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "commands/commands.h"
 #include "commands/frame.h"
+#include "conventions/pause.h"
 #include "ddblock_private.h"
 #include "inspect/paused.h"
 #include "output/exit.h"

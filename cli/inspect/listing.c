@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "base/clock.h"
+#include "conventions/pause.h"
 #include "ddblock_private.h"
 #include "inspect/holder.h"
 #include "inspect/job_state.h"

@@ -6,39 +6,21 @@
 
 #include "conventions/owner.h"
 #include "conventions/pause.h"
+#include "ddblock_private.h"
 #include "output/exit.h"
 #include "output/message.h"
 #include "values/duration.h"
 
-static struct pause_status classify(const ddblock_info *info, int64_t now_unix_ms)
-{
-    return pause_classify(info->owner,
-                          info->kind == DDBLOCK_ITEM_FAIL_OPEN ? info->lease_duration_ms : 0,
-                          info->acquired_time_unix_ms, now_unix_ms);
-}
-
 bool info_is_pause(const ddblock_info *info)
 {
-    return classify(info, 0).state != PAUSE_NONE;
+    return pause_of_info(info, 0).state != PAUSE_NONE;
 }
 
 int64_t pause_left_ms(const ddblock_info *info, int64_t now_unix_ms)
 {
-    struct pause_status pause = classify(info, now_unix_ms);
+    struct pause_status pause = pause_of_info(info, now_unix_ms);
 
     return pause.state == PAUSE_RUNNING ? pause.end_unix_ms - now_unix_ms : 0;
-}
-
-ddblock_info info_after_pause(const ddblock_info *info, int64_t now_unix_ms)
-{
-    ddblock_info after = *info;
-
-    if (classify(info, now_unix_ms).state == PAUSE_OVER) {
-        after.kind = DDBLOCK_ITEM_RELEASED;
-        after.lease_duration_ms = 1;
-        after.reason_size = 0;
-    }
-    return after;
 }
 
 const char *pause_author(const ddblock_info *info)
@@ -71,6 +53,15 @@ ddblock_status pause_check_limit(const struct location *location, int64_t limit,
                : usage_error(error, "--limit needs a lock whose last key is a string");
 }
 
+ddblock_status pause_show_stored(ddblock_store *store, const ddblock_id *id, ddblock_info *ret_info,
+                                 ddblock_error *error)
+{
+    struct job_schedule schedule;
+    ddblock_job job;
+
+    return show_with_schedule(store, id, ret_info, &job, &schedule, error);
+}
+
 ddblock_status pause_show_slot(ddblock_store *store, const struct location *location, uint32_t slot,
                                struct location *ret_at, ddblock_info *ret_info,
                                ddblock_error *error)
@@ -79,7 +70,7 @@ ddblock_status pause_show_slot(ddblock_store *store, const struct location *loca
 
     location_of_slot(location, slot, ret_at);
     id = location_id(ret_at);
-    return ddblock_show(store, &id, ret_info, error);
+    return pause_show_stored(store, &id, ret_info, error);
 }
 
 ddblock_status pause_find_next_slot(ddblock_store *store, const struct location *location,

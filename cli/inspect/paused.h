@@ -15,8 +15,10 @@ bool info_is_pause(const ddblock_info *info);
  * with that of the machine that paused the lock. */
 int64_t pause_left_ms(const ddblock_info *info, int64_t now_unix_ms);
 
-/* Returns a copy of info in which a pause that has ended appears as a released lock. */
-ddblock_info info_after_pause(const ddblock_info *info, int64_t now_unix_ms);
+/* Like ddblock_show, but a pause that has ended still looks held, so that it can be broken. Waiters
+ * of the npm package, and machines whose clocks are behind, would still wait for it. */
+ddblock_status pause_show_stored(ddblock_store *store, const ddblock_id *id, ddblock_info *ret_info,
+                                 ddblock_error *error);
 
 /* Returns who has paused the lock, not escaped. The info must be that of a pause. */
 const char *pause_author(const ddblock_info *info);

@@ -1,6 +1,8 @@
 /* pause.c - distinguishes a pause from an ordinary holder. */
 #include "conventions/pause.h"
 
+#include <string.h>
+
 #include "conventions/owner.h"
 
 struct pause_status pause_classify(const char *owner, int64_t lease_ms, int64_t written_unix_ms,
@@ -17,4 +19,24 @@ struct pause_status pause_classify(const char *owner, int64_t lease_ms, int64_t 
     }
     return (struct pause_status){end_unix_ms > now_unix_ms ? PAUSE_RUNNING : PAUSE_OVER,
                                  end_unix_ms};
+}
+
+struct pause_status pause_of_info(const ddblock_info *info, int64_t now_unix_ms)
+{
+    return pause_classify(info->owner,
+                          info->kind == DDBLOCK_ITEM_FAIL_OPEN ? info->lease_duration_ms : 0,
+                          info->acquired_time_unix_ms, now_unix_ms);
+}
+
+ddblock_info info_after_pause(const ddblock_info *info, int64_t now_unix_ms)
+{
+    ddblock_info after = *info;
+
+    if (pause_of_info(info, now_unix_ms).state == PAUSE_OVER) {
+        after.kind = DDBLOCK_ITEM_RELEASED;
+        after.lease_duration_ms = 1;
+        after.reason_size = 0;
+        memset(after.data, 0, sizeof(after.data));
+    }
+    return after;
 }

@@ -7,6 +7,8 @@
 
 #include <stdint.h>
 
+#include "ddblock/ddblock.h"
+
 enum pause_state {
     PAUSE_NONE,    /* the item is released, or has an ordinary holder */
     PAUSE_RUNNING, /* the lock is paused */
@@ -22,5 +24,10 @@ struct pause_status {
  * future, the pause is treated as starting now. */
 struct pause_status pause_classify(const char *owner, int64_t lease_ms, int64_t written_unix_ms,
                                    int64_t now_unix_ms);
+
+struct pause_status pause_of_info(const ddblock_info *info, int64_t now_unix_ms);
+
+/* Returns a copy of info in which a pause that has ended appears as a released lock. */
+ddblock_info info_after_pause(const ddblock_info *info, int64_t now_unix_ms);
 
 #endif

@@ -1,16 +1,18 @@
 /* What a program sees of a pause. */
+#include <unistd.h>
+
 #include "support/testing.h"
 
 #include "ddblock/ddblock.h"
 
-static ddblock_client *open_client(ddblock_store *store, const char *owner)
+static ddblock_client *open_client(ddblock_store *store, const char *owner, int64_t lease_ms)
 {
     ddblock_client_options options;
     ddblock_client *client = NULL;
 
     ddblock_client_options_init(&options);
     options.owner = owner;
-    options.lease_duration_ms = 3600000;
+    options.lease_duration_ms = lease_ms;
     options.heartbeat_period_ms = 0;
     assert_int_equal(ddblock_client_open(store, &options, &client, NULL), DDBLOCK_OK);
     return client;
@@ -27,8 +29,8 @@ TEST(a_pause_has_a_reason_and_no_data)
     ddblock_info info;
 
     assert_int_equal(ddblock_store_open_memory(&store, NULL), DDBLOCK_OK);
-    pauser = open_client(store, "ddblock-pause:al");
-    client = open_client(store, "bo");
+    pauser = open_client(store, "ddblock-pause:al", 3600000);
+    client = open_client(store, "bo", 3600000);
     ddblock_acquire_options_init(&options);
     options.data = "new\ndisks";
     options.data_size = 9;
@@ -50,6 +52,42 @@ TEST(a_pause_has_a_reason_and_no_data)
     }
     assert_int_equal(ddblock_release(pause, NULL), DDBLOCK_OK);
     ddblock_client_close(client);
+    ddblock_client_close(pauser);
+    ddblock_store_close(store);
+}
+
+TEST(a_pause_that_has_ended_is_shown_as_free)
+{
+    ddblock_id id = ddblock_id_string("lock");
+    const ddblock_list_entry *entry = NULL;
+    ddblock_acquire_options options;
+    ddblock_store *store = NULL;
+    ddblock_client *pauser;
+    ddblock_lock *pause = NULL;
+    ddblock_list *list = NULL;
+    ddblock_info infos[3];
+    ddblock_job job;
+
+    assert_int_equal(ddblock_store_open_memory(&store, NULL), DDBLOCK_OK);
+    pauser = open_client(store, "ddblock-pause:al", 1000);
+    ddblock_acquire_options_init(&options);
+    options.data = "disks";
+    options.data_size = 5;
+    assert_int_equal(ddblock_acquire(pauser, &id, &options, &pause, NULL), DDBLOCK_OK);
+    assert_int_equal(ddblock_lock_keep(pause, NULL), DDBLOCK_OK);
+    (void)usleep(1100000); /* only time ends a pause */
+
+    assert_int_equal(ddblock_show(store, &id, &infos[0], NULL), DDBLOCK_OK);
+    assert_int_equal(ddblock_show_job(store, &id, &infos[1], &job, NULL), DDBLOCK_OK);
+    assert_int_equal(ddblock_list_open(store, NULL, &list, NULL), DDBLOCK_OK);
+    assert_int_equal(ddblock_list_next(list, &entry, NULL), DDBLOCK_OK);
+    infos[2] = entry->info;
+    for (int i = 0; i < 3; i++) {
+        assert_int_equal(infos[i].kind, DDBLOCK_ITEM_RELEASED);
+        assert_int_equal(infos[i].reason_size, 0);
+        assert_string_equal(infos[i].data, "");
+    }
+    ddblock_list_close(list);
     ddblock_client_close(pauser);
     ddblock_store_close(store);
 }

@@ -152,6 +152,12 @@ test("a lock is shown as by the library", async () =>
     const { data, reason } = await shown("leader");
     assert.deepStrictEqual([data, reason], [undefined, "new disk"]);
     await pause.release();
+    await real.update({
+        TableName: "locks", Key: { id: "leader" }, UpdateExpression: "SET leaseDurationMs = :lease, lockAcquiredTimeUnixMs = :then",
+        ExpressionAttributeValues: { ":lease": 1000, ":then": Date.now() - 60000 }
+    }).promise();
+    const ended = await shown("leader");
+    assert.deepStrictEqual([ended.owner, ended.held, ended.reason], ["ddblock-pause:ann", false, undefined]);
     const closed = await new FailClosed({ dynamodb: real, lockTable: "locks", partitionKey: "id", acquirePeriodMs: 50 })
         .acquireLock("leads for ever");
     assert((await shown("leads for ever")).held);

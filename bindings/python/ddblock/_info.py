@@ -91,7 +91,7 @@ class LockInfo:
         self.kind: str = _KINDS[info.kind]
         """One of "absent", "released", "fail-open", "fail-closed" and "bad"."""
         self.held: bool = self.kind in ("fail-open", "fail-closed")
-        """Whether the lock has a holder. That holder may be dead, or a pause that has ended."""
+        """Whether the lock has a holder. That holder may be dead, or a pause."""
         self.owner: str = info.owner.decode(errors="replace")
         """The holder's name."""
         self.token: int = info.fencing_token

@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/status.h"
 #include "conventions/option_names.h"
+#include "conventions/pause.h"
 #include "engine/inspect/info.h"
 #include "engine/inspect/job_info.h"
 #include "engine/inspect/task.h"
@@ -104,6 +105,7 @@ ddblock_status list_next(struct ddblock_list *list, const ddblock_list_entry **r
     list->next++;
     list->entry.id = lock_id_public(found->id);
     info_from_record(&list->entry.info, &found->record, found->data);
+    list->entry.info = info_after_pause(&list->entry.info, clock_wall_ms());
     job_info_fill(&list->job, &found->record, found->job, clock_wall_ms());
     list->schedule = found->job != NULL ? found->job->schedule : (struct job_schedule){0};
     list->entry.defect = found->record.defect;

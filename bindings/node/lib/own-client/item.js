@@ -61,11 +61,11 @@ function holderOf(item)
     return value > 0 ? Object.defineProperty(holder, "heldSinceUnixMs", { value }) : holder;
 }
 
-/* Returns a LockInfo of index.d.ts. */
+/* Returns a LockInfo of index.d.ts. A pause that has ended appears as a free lock. */
 function infoOf(item)
 {
     const { data, dataToken, fencingToken, leaseDurationMs, lockAcquiredTimeUnixMs } = item;
-    const held = isHeld(item);
+    const held = isHeld(item) && !(isPause(item) && lockAcquiredTimeUnixMs + leaseDurationMs <= Date.now());
     const text = held && data !== undefined && dataToken === fencingToken ? Buffer.from(data).toString() : undefined;
 
     return Object.assign(holderOf(item), {
