@@ -48,7 +48,7 @@ static const struct transition transitions[] = {
 
     {STATE_HELD, STATE_RENEWING, "the heartbeat is due"},
     {STATE_HELD, STATE_RELEASING, "the program releases it"},
-    {STATE_HELD, STATE_LOST, "the lease is over"},
+    {STATE_HELD, STATE_LOST, "the lease is over, or a read shows that it is not ours"},
     {STATE_HELD, STATE_ENDED, "exported for another process"},
 
     {STATE_RENEWING, STATE_HELD, "renewed, or no answer: again later"},
@@ -59,6 +59,7 @@ static const struct transition transitions[] = {
     {STATE_CHECKING, STATE_LOST, "it is not ours, or the lease is over"},
 
     {STATE_LOST, STATE_RELEASING, "a courtesy: waiters need not wait for a lease"},
+    {STATE_LOST, STATE_SWEEP_WAIT, "the program releases it, and a ghost may have come"},
     {STATE_LOST, STATE_ENDED, "the program releases it, but it is no longer ours"},
 
     {STATE_RELEASING, STATE_ENDED, "released, not ours, or given up"},

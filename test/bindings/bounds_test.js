@@ -21,7 +21,7 @@ const COPIES = [
     ["src/core/record.h", "LEASE_MIN_MS", { node: "LEASE_MS_MIN" }],
     ["src/core/record.h", "LEASE_RELEASED_MS", { node: "RELEASED_LEASE_MS" }],
     ["src/ddblock_request.c", "TIMEOUT_MS_DEFAULT", { node: "TIMEOUT_MS" }],
-    ["src/engine/lock/handle.c", "ENSURE_TRIES_MAX", { node: "ENSURE_TRIES_MAX" }],
+    ["src/engine/lock/ensure.c", "ENSURE_TRIES_MAX", { node: "ENSURE_TRIES_MAX" }],
     ["src/engine/loop/sightings.c", "LOCKS_MAX", { node: "LOCKS_MAX" }],
     ["src/net/tls/ca_runtime.h", "CA_RUNTIME_SIZE_MAX", { addon: "OPTION_BYTES_MAX", python: "_CA_SIZE_MAX" }],
     ["src/store/dynamodb/exchange/attempt.c", "WORDS_SIZE", { node: "QUOTE_LENGTH_MAX" }],

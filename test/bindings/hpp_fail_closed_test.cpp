@@ -253,6 +253,23 @@ void only_a_held_fail_closed_lock_can_be_kept()
     EXPECT(open.try_acquire("open").has_value());
 }
 
+void a_lost_lock_is_not_kept()
+{
+    auto store = ddblock::store::memory();
+    client own(store, closed().heartbeat(0ms));
+    lock held = own.acquire("a");
+    std::error_code code;
+
+    held.keep_on_failure();
+    store.break_lock("a", store.show("a"));
+    held.ensure(1s, code);
+    EXPECT(code == DDBLOCK_LOST && !held.held());
+    expect_keep_refused(held, "not held");
+    held = lock();
+    own.release_all(1s);
+    EXPECT(own.try_acquire("a").has_value());
+}
+
 } // namespace
 
 int main()
@@ -270,6 +287,7 @@ int main()
     std::filesystem::remove_all(directory);
     an_exception_keeps_only_the_locks_that_asked();
     only_a_held_fail_closed_lock_can_be_kept();
+    a_lost_lock_is_not_kept();
     each_way_to_acquire_respects_the_holder();
     a_held_lock_has_no_lease_token_or_data();
     for (auto value : {0ms, 1ms, -2ms, ddblock::milliseconds::min(), ddblock::forever}) {

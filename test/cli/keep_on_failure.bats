@@ -137,10 +137,17 @@ at_terminal() {
     expect_kept z
 }
 
-@test "a broken lock is noticed after a success, but not after a failure" {
+@test "a broken lock ends the run with 76 and is not kept, but its other locks are" {
     run -76 ddblock run "${KEEP[@]}" "$LOCK" -- "$DDBLOCK" break --file locks --yes "$LOCK"
-    run -3 ddblock run "${KEEP[@]}" --shell "$LOCK" -- '"$@"; exit 3' "$DDBLOCK" break --file locks --yes "$LOCK"
+    run -76 ddblock run "${KEEP[@]}" --also other --shell "$LOCK" -- '"$@"; exit 3' "$DDBLOCK" break --file locks --yes "$LOCK"
+    [[ $output == *'"schema" was lost'* && $output != *'"schema" was not released'* ]]
     expect_free
+    expect_kept other
+}
+
+@test "a lock that is lost while the command runs kills the command, and is not kept" {
+    run -76 ddblock run "${KEEP[@]}" "$LOCK" -- sh -c 'rm locks; exec sleep 600'
+    [[ $output == *"the lock file was removed"* && $output != *"was not released"* ]]
 }
 
 @test "a fail-open lock is refused, with the reason" {

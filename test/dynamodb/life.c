@@ -18,7 +18,7 @@ void life_open(struct life *life, const char *emulator, ddblock_kind kind,
     table_open(&life->table, emulator);
     ddblock_client_options_init(&options);
     options.kind = kind;
-    options.heartbeat_period_ms = kind == DDBLOCK_FAIL_OPEN ? heartbeat_period_ms : DDBLOCK_AUTO;
+    options.heartbeat_period_ms = heartbeat_period_ms;
     expect_status(ddblock_client_open(life->table.proxied, &options, &life->client, &life->error),
                   DDBLOCK_OK, &life->error);
 }

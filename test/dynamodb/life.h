@@ -11,7 +11,7 @@ struct life {
     ddblock_error error;
 };
 
-/* Opens a client with default options except for these; the heartbeat is for a fail-open one. */
+/* Opens a client with default options except for these. */
 void life_open(struct life *life, const char *emulator, ddblock_kind kind,
                int64_t heartbeat_period_ms);
 

@@ -159,3 +159,20 @@ TEST_ON_BOTH_EMULATORS(closed_last_attempt_that_is_cancelled_at_a_deadline)
     await_in_table(&life, DDBLOCK_ITEM_ABSENT);
     life_close(&life);
 }
+
+TEST_ON_BOTH_EMULATORS(a_closed_lock_whose_read_is_denied_stays_held_and_is_not_read_again)
+{
+    struct life life;
+
+    life_open(&life, *state, DDBLOCK_FAIL_CLOSED, 0);
+    tell(&life, "on GetItem 1+ refuse denied");
+    acquire(&life);
+    for (int i = 0; i < 2; i++) {
+        expect_status(ddblock_lock_ensure(life.lock, 1, &life.error), DDBLOCK_OK, &life.error);
+    }
+    assert_int_equal(ddblock_lock_state(life.lock, &life.error), DDBLOCK_STATE_HELD);
+    assert_int_equal(life.error.status, DDBLOCK_DENIED);
+    release(&life);
+    expect_faults(&life, 1);
+    life_close(&life);
+}

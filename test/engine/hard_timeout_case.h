@@ -140,8 +140,8 @@ static inline void apply_silently(void)
 
 /* Lets time pass until the call has its result, and frees its handle. Returns the time that passed,
  * and the message. */
-static int64_t expect_result(ddblock_lock *lock, behaviour store, ddblock_status status,
-                             ddblock_error *error)
+static inline int64_t expect_result(ddblock_lock *lock, behaviour store, ddblock_status status,
+                                    ddblock_error *error)
 {
     int64_t ms = 0;
 

@@ -387,7 +387,7 @@ TEST(failures_are_counted_by_their_reason)
         ddblock_metrics metrics;
 
         metrics_init(&metrics);
-        metrics_reply(&metrics, &outcome);
+        metrics_reply(&metrics, &(struct request){0}, &outcome);
         assert_int_equal(metrics.requests_failed, 1);
         assert_int_equal(*(uint64_t *)(void *)((char *)&metrics + rows[i].offset), 1);
     }

@@ -45,6 +45,7 @@ static void begin(struct checker *checker, const struct history_event *event)
         .closed = event->closed,
         .npm = event->npm,
         .heartbeats = event->heartbeats,
+        .verify_ns = event->verify_ns,
         .poll_ns = event->poll_ns,
         .in_wait_list = event->in_wait_list,
         .limit = event->limit > 0 ? event->limit : 1,
@@ -290,6 +291,7 @@ static void pass_over(struct checker *checker)
 bool checker_feed(struct checker *checker, const struct history_event *event)
 {
     check_idle(checker, event);
+    check_broken_noticed(checker, event);
     checker_note_evidence(checker, event);
     switch (event->kind) {
     case HISTORY_ACQUIRE:

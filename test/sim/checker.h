@@ -24,6 +24,7 @@ struct acquisition {
     bool closed;
     bool npm;
     bool heartbeats;
+    int64_t verify_ns;
     int64_t poll_ns;
     bool in_wait_list;
     uint32_t limit; /* at least 1 */
@@ -45,24 +46,25 @@ struct acquisition {
 
     bool applied; /* one of its writes was applied */
     int64_t lease_ns;
-    int64_t until_ns;      /* it believes until then */
-    int64_t confirmed_ns;  /* how long it may believe, by the writes whose answers it has */
-    int64_t over_at_ns;    /* when that lease is over by every clock */
-    bool overwritten;      /* the item has become somebody else's */
-    bool displaced;        /* it was overwritten at some time, whatever a ghost wrote since */
-    bool robbed;           /* by an operator or by trusted wall clocks: no promise covers that */
-    int64_t lapsed_ns;     /* when it was told that its lease has ended; 0: it has not */
-    bool lost;             /* the loss was reported to it */
-    bool released;         /* one of its releases was applied */
-    uint32_t releases;     /* how many releases it has sent */
-    bool let_go;           /* its program has called release */
-    int64_t let_go_ns;     /* when it did */
-    bool answered;         /* the result of the release was reported */
-    bool knows;            /* an answer has shown that it has the lock */
-    bool doubled;          /* one of its requests arrived twice */
-    int64_t release_at_ns; /* when the table last processed one of its releases; -1: never */
-    uint32_t item;         /* the item of its last request */
-    uint32_t visits;       /* how often it has gone on to another one */
+    int64_t until_ns;       /* it believes until then */
+    int64_t confirmed_ns;   /* how long it may believe, by the writes whose answers it has */
+    int64_t over_at_ns;     /* when that lease is over by every clock */
+    bool overwritten;       /* the item has become somebody else's */
+    int64_t overwritten_ns; /* when it last did */
+    bool displaced;         /* it was overwritten at some time, whatever a ghost wrote since */
+    bool robbed;            /* by an operator or by trusted wall clocks: no promise covers that */
+    int64_t lapsed_ns;      /* when it was told that its lease has ended; 0: it has not */
+    bool lost;              /* the loss was reported to it */
+    bool released;          /* one of its releases was applied */
+    uint32_t releases;      /* how many releases it has sent */
+    bool let_go;            /* its program has called release */
+    int64_t let_go_ns;      /* when it did */
+    bool answered;          /* the result of the release was reported */
+    bool knows;             /* an answer has shown that it has the lock */
+    bool doubled;           /* one of its requests arrived twice */
+    int64_t release_at_ns;  /* when the table last processed one of its releases; -1: never */
+    uint32_t item;          /* the item of its last request */
+    uint32_t visits;        /* how often it has gone on to another one */
     int64_t refused_ns; /* when the table has last refused it a write, in this visit; -1: never */
     struct observed observed[ITEMS_MAX];
     struct once_run run;
@@ -125,7 +127,7 @@ struct item {
 };
 
 struct violation {
-    int promise; /* 1 … 16; 0: none is broken */
+    int promise; /* 1 … 17; 0: none is broken */
     int64_t at_ns;
     uint32_t acquisition;
     const char *what;

@@ -66,6 +66,9 @@ void check_request_on_time(struct checker *checker, const struct history_event *
 /* False if a take-over at that time would not fit into the acquisition's hard timeout. */
 bool checker_may_take_over(const struct acquisition *acquisition, int64_t at_ns);
 
+/* checker_verify.c */
+void check_broken_noticed(struct checker *checker, const struct history_event *event);
+
 /* checker_dead.c */
 void check_look(struct checker *checker, const struct history_event *event);
 void check_dead(struct checker *checker, const struct history_event *event);

@@ -2,12 +2,15 @@
 #include "sim/checker_internal.h"
 
 /* The item is no longer that of the acquisition whose it was. */
-static void displace(struct checker *checker, const struct item *item, bool robbed)
+static void displace(struct checker *checker, const struct history_event *event, bool robbed)
 {
+    const struct item *item = &checker->items[event->item];
+
     if (item->acquisition != 0 && !checker_is_ghost(checker, item)) {
         struct acquisition *victim = checker_acquisition(checker, item->acquisition);
 
         victim->overwritten = true;
+        victim->overwritten_ns = event->at_ns;
         victim->displaced = true;
         victim->robbed = victim->robbed || robbed;
     }
@@ -26,7 +29,7 @@ static void check_acquired(struct checker *checker, const struct history_event *
         checker_broken(checker, event, 2, "a fail-closed lock was acquired over an item");
     }
     if (item->acquisition != event->acquisition) {
-        displace(checker, item, event->by_wall_clocks);
+        displace(checker, event, event->by_wall_clocks);
     }
     item->token_max = event->token;
     if (sent != NULL) {
@@ -103,7 +106,7 @@ static void check_intervention(struct checker *checker, const struct history_eve
 {
     struct item *item = &checker->items[event->item];
 
-    displace(checker, item, true);
+    displace(checker, event, true);
     item->acquisition = 0;
     item->spoiled = event->write == WRITE_SPOIL;
     if (event->write != WRITE_BREAK) {
@@ -130,7 +133,7 @@ static void check_forgotten(struct checker *checker, const struct history_event 
     if (item->held) {
         checker_broken(checker, event, 2, "a lock expired while it was held");
     }
-    displace(checker, item, false);
+    displace(checker, event, false);
     item->acquisition = 0;
 }
 

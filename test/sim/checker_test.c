@@ -259,6 +259,24 @@ TEST(promise_5_in_time)
            QUIET(9999));
 }
 
+#define VERIFIES(at, n, name)                                                                      \
+    {.at_ns = (at)*MS,                                                                             \
+     .kind = HISTORY_ACQUIRE,                                                                      \
+     .acquisition = (n),                                                                           \
+     .closed = true,                                                                               \
+     .verify_ns = 5000 * MS},                                                                      \
+        SENDS_CLOSED(at, n, WRITE_ACQUIRE, name),                                                  \
+        WRITES((at) + 1, n, WRITE_ACQUIRE, name, 0, NEVER_NS), LEARNS((at) + 2, n, name),          \
+        IS_TOLD((at) + 2, n, ACQUIRED(0)), BELIEVES((at) + 2, n, INT32_MAX)
+
+TEST(a_holder_must_notice_that_its_fail_closed_lock_was_broken)
+{
+    EXPECT(17, "a holder believes in a lock that was broken", VERIFIES(0, 1, 11),
+           PERSON(100, WRITE_DELETE, 0, 0), TIME(6000));
+    EXPECT(17, "a holder believes in a lock that was broken", VERIFIES(0, 1, 11),
+           PERSON(100, WRITE_DELETE, 0, 0), SUFFERS(200, 1, FAULT_PARTITION, 300), TIME(70000));
+}
+
 /* With a limit each holder has a slot of its own, and no acquisition has two. */
 TEST(promise_2_with_a_limit)
 {

@@ -76,6 +76,7 @@ struct history_event {
     bool closed;
     bool npm;
     bool heartbeats;
+    int64_t verify_ns; /* fail-closed: the longest time between two reads of a holder; 0: none */
     int64_t poll_ns;   /* the longest time between two polls; fail-closed: between attempts */
     bool in_wait_list; /* it shares a wait list with its actor's other acquisitions */
     bool regains; /* it may hold the lock again after its lease has ended, if nobody has had it */

@@ -67,7 +67,7 @@ static void submit(struct backend *base, const struct submission *submission)
     struct sim_store *store = from_store(base);
     struct process *process = store->process;
     struct world *world = process->world;
-    struct sim_lock nobody = {0}; /* a prefetch is part of no acquisition, and writes no owner */
+    struct sim_lock nobody = {0}; /* a prefetch or a verifier writes no owner */
     struct sim_lock *lock = submission->owner[0] != '\0'
                                 ? sim_lock_of((struct task *)(uintptr_t)submission->tag)
                                 : &nobody;

@@ -244,3 +244,21 @@ TEST(a_last_attempt_that_is_cancelled_in_an_outage_is_undone)
                      "[5600] B  applied -> not acquired: CANCELLED\n");
     EXPECT_ITEM(&w, "nothing");
 }
+
+/* The ghost comes after the loss, and the program releases the lock only when no other can come. */
+TEST(a_ghost_that_follows_a_loss_is_swept_however_late_the_release_is)
+{
+    struct world w = world_closed();
+
+    FAULT(&w, A, .request_ms = 20000);
+    world_acquire(&w, A, PATIENCE_ATTEMPTS(0));
+    world_run(&w, 6000);
+    world_put(&w, gone);
+    world_verify(&w, A);
+    assert_int_equal(w.actors[A].machine.hold.loss, LOSS_GONE);
+    world_run(&w, 1000000);
+    EXPECT_ITEM(&w, "A1 closed");
+    world_release(&w, A);
+    world_run_out(&w);
+    EXPECT_ITEM(&w, "nothing");
+}

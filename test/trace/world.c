@@ -45,6 +45,7 @@ struct world world_closed(void)
     struct world world = world_open();
 
     world.config.kind = DDBLOCK_FAIL_CLOSED;
+    world.config.heartbeat = (struct duration){0};
     return world;
 }
 
@@ -267,6 +268,14 @@ void world_renew(struct world *world, size_t who)
 void world_change_data(struct world *world, size_t who)
 {
     step(world, who, EVENT_DATA, NULL);
+}
+
+void world_verify(struct world *world, size_t who)
+{
+    step(world, who, EVENT_RENEW, NULL);
+    assert_true(world->actors[who].machine.verify.under_way);
+    step(world, who, EVENT_VERIFIED,
+         &(struct outcome){.kind = OUTCOME_FOUND, .record = world->item});
 }
 
 void world_touch(struct world *world, size_t who)

@@ -107,6 +107,8 @@ void world_wait_list(struct world *world, size_t actor, struct machine_params pa
 void world_turn(struct world *world, size_t actor); /* comes, of one that was queued */
 void world_renew(struct world *world, size_t actor);
 void world_change_data(struct world *world, size_t actor);
+/* A fail-closed holder reads its item, without any fault or delay. */
+void world_verify(struct world *world, size_t actor);
 void world_touch(struct world *world, size_t actor);
 void world_cancel(struct world *world, size_t actor);
 void world_release(struct world *world, size_t actor);

@@ -34,6 +34,7 @@ struct loop {
     struct quota urgent_quota;
     struct quota others_quota;
     size_t under_way;  /* requests submitted to the backend, and not answered yet */
+    size_t verifying;  /* how many of those came from QUEUE_VERIFICATIONS */
     struct guid fresh; /* an unused guid for the next write */
     bool fresh_ready;
     struct instant fresh_until; /* when the unused guid is too old and is replaced */
@@ -70,9 +71,12 @@ static inline bool loop_is_ready(const struct loop *loop)
 /* True if no request is queued or waiting for its reply, and the backend has no other work. */
 static inline bool loop_is_idle(const struct loop *loop)
 {
-    return loop->under_way == 0 && loop->queues[QUEUE_RENEWALS].first == NULL &&
-           loop->queues[QUEUE_RELEASES].first == NULL && loop->queues[QUEUE_OTHERS].first == NULL &&
-           !backend_has_work(loop->backend);
+    for (size_t i = 0; i < QUEUES; i++) {
+        if (loop->queues[i].first != NULL) {
+            return false;
+        }
+    }
+    return loop->under_way == 0 && !backend_has_work(loop->backend);
 }
 
 /* Removes all remaining tasks and calls their ended(), whatever they were doing. */

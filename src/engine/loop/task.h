@@ -1,4 +1,4 @@
-/* task.h - what the loop runs: a lock, an inspection or a prefetch.
+/* task.h - what the loop runs: a lock, an inspection, a prefetch or a verifier.
  *
  * struct task is the first member of the struct for each kind. A task belongs to the loop from
  * loop_start until its ended() is called. */
@@ -17,6 +17,7 @@ enum queue {
     QUEUE_RENEWALS, /* also the reads that find out why a holder's write was refused */
     QUEUE_RELEASES,
     QUEUE_OTHERS,
+    QUEUE_VERIFICATIONS, /* the reads of fail-closed holders, which nothing else may wait for */
     QUEUES,
 };
 
@@ -74,7 +75,7 @@ struct task {
 
     /* Guarded by the engine's mutex. */
     unsigned posted; /* POST_ bits (engine.h) that the loop has not handled yet */
-    /* Closing the store does not wait for this task: it is a prefetch, or its release timed out. */
+    /* Closing the store does not wait for this task: it only reads, or its release timed out. */
     bool abandoned;
     struct task *next_posted;
 };

@@ -13,7 +13,8 @@ void metrics_init(ddblock_metrics *metrics);
 /* Only for the thread that runs the loop. */
 void metrics_add(uint64_t *counter);
 void metrics_request(ddblock_metrics *metrics, enum request_kind kind); /* when it is submitted */
-void metrics_reply(ddblock_metrics *metrics, const struct outcome *outcome);
+void metrics_reply(ddblock_metrics *metrics, const struct request *request,
+                   const struct outcome *outcome);
 
 /* What metrics_step() needs to know about a machine before its step. */
 struct metrics_before {
