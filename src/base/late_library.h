@@ -7,6 +7,7 @@
 #define BASE_LATE_LIBRARY_H
 
 #include <stdatomic.h>
+#include <stdbool.h>
 #include <stddef.h>
 
 #include "ddblock/ddblock.h"
@@ -47,6 +48,10 @@ extern const struct late_library late_curl;   /* net/linux/late_curl.c */
  * Returns DDBLOCK_UNAVAILABLE if the library is missing, or descriptors or memory run out;
  * DDBLOCK_INVALID if it cannot work in this program. */
 ddblock_status late_library_load(const struct late_library *library, ddblock_error *error);
+
+/* True if the process has loaded the library, or has a function of this name, which may belong to
+ * another copy. It loads nothing. */
+bool late_library_is_present(const struct late_library *library, const char *function);
 
 /* Returns DDBLOCK_INVALID, with the remedy, if TLS would crash this program. */
 ddblock_status late_library_check_tls(ddblock_error *error);

@@ -11,7 +11,7 @@ struct allocator {
     void (*release)(void *data);
 };
 
-/* Returns false if OpenSSL has allocated already. */
+/* The functions may be given blocks from malloc(3). Returns false if OpenSSL has refused them. */
 bool openssl_memory_hook(struct allocator allocator);
 
 #endif

@@ -20,6 +20,13 @@ ddblock_status late_library_load(const struct late_library *library, ddblock_err
     return DDBLOCK_OK;
 }
 
+bool late_library_is_present(const struct late_library *library, const char *function)
+{
+    (void)library;
+    (void)function;
+    return true;
+}
+
 ddblock_status late_library_check_tls(ddblock_error *error)
 {
     (void)error;
@@ -100,6 +107,13 @@ ddblock_status late_library_load(const struct late_library *library, ddblock_err
         library->symbols[i].address = address;
     }
     return DDBLOCK_OK;
+}
+
+/* dlsym(3) does not see a library that another plugin has loaded with RTLD_LOCAL. */
+bool late_library_is_present(const struct late_library *library, const char *function)
+{
+    return dlsym(RTLD_DEFAULT, function) != NULL ||
+           dlopen(library->file, RTLD_LAZY | RTLD_NOLOAD) != NULL; /* never closed */
 }
 
 late_function *late_library_find(const struct late_library *library, size_t index)
