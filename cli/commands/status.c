@@ -5,6 +5,7 @@
 
 #include "commands/commands.h"
 #include "hold_file/background_control.h"
+#include "hold_file/export.h"
 #include "hold_file/options.h"
 #include "options/help.h"
 #include "output/exit.h"
@@ -25,7 +26,8 @@ static const struct help help = {
     .usage = "Usage: ddblock status --hold-file PATH [--json]\n"
              "\n"
              "Shows whether the lock that \"ddblock acquire\" holds is still held. It reads the\n"
-             "hold file and the clock, and sends no request.\n",
+             "hold file and the clock. For a fail-closed lock, it also reads the lock's item;\n"
+             "if that fails, it only warns.\n",
     .options = status_option_table,
     .notes = "JSON: lock, key_type, sort and sort_key_type (if there is a sort key), state\n"
              "(held, lost, released, in doubt), token, remaining_ms, holder_pid (the process\n"
@@ -160,7 +162,8 @@ int command_status(int argc, char **argv)
     if (arguments.help) {
         status = help_print(&help, false);
     } else if (status == EXIT_DONE) {
-        char cause[HOLD_CAUSE_SIZE];
+        char text[HOLD_CAUSE_SIZE];
+        const char *cause;
         enum hold_state state;
         int64_t remaining_ms;
 
@@ -174,11 +177,16 @@ int command_status(int argc, char **argv)
         if (state == HOLD_HELD && remaining_ms == 0) {
             state = HOLD_LOST;
         }
+        cause = state == HOLD_LOST ? cause_text(text, &file) : NULL;
+        if (state == HOLD_HELD && file.client.kind == DDBLOCK_FAIL_CLOSED &&
+            export_is_lost(&file, text)) {
+            state = HOLD_LOST;
+            cause = text;
+        }
         if (state != HOLD_HELD && remaining_ms != INT64_MAX) {
             remaining_ms = 0; /* the lease may continue, but nobody may work under it */
         }
-        (arguments.json ? tell_json : tell)(&file, state, remaining_ms,
-                                            state == HOLD_LOST ? cause_text(cause, &file) : NULL);
+        (arguments.json ? tell_json : tell)(&file, state, remaining_ms, cause);
         status = exit_for(state);
     }
     hold_file_finish(&file);

@@ -1,5 +1,5 @@
-/* environment.c - chooses the AWS environment variables for releasing a lock that an earlier step
- * of a script acquired. */
+/* environment.c - chooses the AWS environment variables for releasing or verifying a lock that an
+ * earlier step of a script acquired. */
 #include "hold_file/environment.h"
 
 #include <stdlib.h>

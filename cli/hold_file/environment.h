@@ -1,9 +1,9 @@
-/* environment.h - chooses the AWS environment variables for releasing a lock that an earlier step
- * of a script acquired.
+/* environment.h - chooses the AWS environment variables for releasing or verifying a lock that an
+ * earlier step of a script acquired.
  *
  * The hold file records the variables that were set at the acquisition. They identify the right
  * table, but the profile and files that they name may be gone by now. In that case the variables of
- * the releasing process may provide the credentials. */
+ * the current process may provide the credentials. */
 #ifndef HOLD_FILE_ENVIRONMENT_H
 #define HOLD_FILE_ENVIRONMENT_H
 

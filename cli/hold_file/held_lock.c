@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/clock.h"
-#include "ddblock_private.h"
+#include "hold_file/export.h"
 #include "lock/aws_variables.h"
 #include "lock/outcome.h"
 #include "lock/release.h"
@@ -156,89 +156,10 @@ static int keep_for_other_table(struct hold_file *file)
     return EXIT_LOST;
 }
 
-/* One attempt to release an exported lock. */
-struct release_attempt {
-    ddblock_status status;
-    ddblock_error error;
-    bool adopted;     /* the store was opened, and the export is valid */
-    bool missed;      /* the table does not have our lock */
-    bool was_refused; /* see lock_release_was_refused */
-};
-
-static void release_through(ddblock_client *client, const struct hold_file *file,
-                            struct release_attempt *attempt)
-{
-    ddblock_lock *lock = NULL;
-    ddblock_id id = location_id(&file->location);
-
-    attempt->status = ddblock_lock_adopt(client, &id, file->export, &lock, &attempt->error);
-    attempt->adopted = attempt->status == DDBLOCK_OK;
-    if (attempt->adopted) {
-        (void)ddblock_client_release_all(client, DDBLOCK_FOREVER, NULL); /* keeps the handle */
-        attempt->was_refused = lock_release_was_refused(lock);
-        attempt->status = ddblock_release(lock, &attempt->error);
-        attempt->missed = attempt->status == DDBLOCK_LOST;
-    }
-}
-
-static void release_through_new_store(const struct hold_file *file, ddblock_topic_log_function log,
-                                      struct release_attempt *attempt)
-{
-    ddblock_store *store = NULL;
-    ddblock_client *client = NULL;
-
-    attempt->status = location_open(&file->location, log, &store, &attempt->error);
-    if (attempt->status == DDBLOCK_OK) {
-        attempt->status = ddblock_client_open(store, &file->client, &client, &attempt->error);
-    }
-    if (attempt->status == DDBLOCK_OK) {
-        release_through(client, file, attempt);
-    }
-    ddblock_client_close(client);
-    ddblock_store_close(store);
-}
-
-/* True if the attempt failed in a way that other credentials or settings might avoid. */
-static bool is_denied(const struct release_attempt *attempt)
-{
-    return ddblock_status_class(attempt->status) == DDBLOCK_CLASS_FIX;
-}
-
-/* True if the credentials or AWS's files have changed since the acquisition. */
-static bool has_aws_changed(const struct hold_file *file)
-{
-    return file->aws_fingerprint != 0 && file->aws_fingerprint != aws_fingerprint();
-}
-
-/* Tries the release with the AWS variables of the acquisition, and then, if that may help, with
- * this process's own. The second attempt is safe in any table: a release is conditional on the
- * guid, so it cannot free another lock. Returns true if an attempt may have gone to another
- * account. */
-static bool try_credentials(struct hold_file *file, const struct step_environment *step,
-                            struct release_attempt *attempt)
-{
-    bool changed = has_aws_changed(file);
-    bool has_own = step != NULL && step_environment_differs(step, file);
-    struct release_attempt second = {0};
-
-    /* If a second attempt can follow, the first one logs nothing. It would otherwise warn of
-     * missing credentials, although the second attempt can succeed with other ones. */
-    release_through_new_store(file, has_own ? NULL : message_log, attempt);
-    if (!has_own || !(is_denied(attempt) || (attempt->missed && changed)) ||
-        !step_environment_use_own(step, file)) {
-        return changed;
-    }
-    release_through_new_store(file, message_log, &second);
-    if (second.status == DDBLOCK_OK || !attempt->missed) {
-        *attempt = second;
-    }
-    return true;
-}
-
 /* Reports the last attempt, and writes its result. elsewhere says that it may have gone to another
  * account. Returns the exit status. */
 static int conclude_attempt(struct hold_file *file, bool overrun, bool elsewhere,
-                            const struct release_attempt *attempt)
+                            const struct export_attempt *attempt)
 {
     if (attempt->missed && elsewhere && file->client.kind == DDBLOCK_FAIL_CLOSED) {
         return keep_for_other_table(file);
@@ -261,8 +182,8 @@ static int conclude_attempt(struct hold_file *file, bool overrun, bool elsewhere
 static int release_in_new_store(struct hold_file *file, bool overrun,
                                 const struct step_environment *step)
 {
-    struct release_attempt attempt = {0};
-    bool elsewhere = try_credentials(file, step, &attempt);
+    struct export_attempt attempt = {0};
+    bool elsewhere = export_try_credentials(file, EXPORT_RELEASE, step, &attempt);
 
     return conclude_attempt(file, overrun, elsewhere, &attempt);
 }
@@ -273,10 +194,10 @@ static int release_in_new_store(struct hold_file *file, bool overrun,
  * held. */
 static int release_own_export(struct held_lock *held, bool overrun)
 {
-    struct release_attempt attempt = {0};
+    struct export_attempt attempt = {0};
 
-    release_through(held->session.client, &held->file, &attempt);
-    if (!is_denied(&attempt) && !(attempt.missed && held->file.location.kind == LOCATION_FILE)) {
+    export_try(held->session.client, &held->file, EXPORT_RELEASE, &attempt);
+    if (!attempt.denied && !(attempt.missed && held->file.location.kind == LOCATION_FILE)) {
         return conclude_attempt(&held->file, overrun, false, &attempt);
     }
     return release_in_new_store(&held->file, overrun, NULL);

@@ -275,6 +275,22 @@ is_no_longer_held() {
     [[ $output == *"may stay locked"* ]]
 }
 
+@test "status of a fail-closed lock only reads, and only warns if that fails" {
+    run -0 acquire --fail-closed "$LOCK"
+    proxy on GetItem 1+ reset
+    run -0 "$DDBLOCK" status --hold-file "$HOLD"
+    [[ $output == *"cannot check whether somebody has broken the lock"* ]]
+    proxy clear
+    status_is 0
+    proxy count '*'
+    [ "$answer" -eq 1 ]
+    run -0 ddblock break --yes "$LOCK"
+    proxy clear
+    status_is 76
+    proxy count '*'
+    [ "$answer" -eq 1 ]
+}
+
 @test "release of a fail-closed lock in doubt can be tried again" {
     run -0 acquire --fail-closed "$LOCK"
     proxy on DeleteItem 1+ reset

@@ -151,10 +151,26 @@ expect_free() {
     run -75 ddblock run --no-wait "$LOCK" -- true
 }
 
-@test "release reports a broken lock as lost, and leaves its next holder alone" {
+@test "status reports a missing lock file as a loss, and creates none" {
     acquire "$LOCK"
+    mv locks aside
+    run -76 "$DDBLOCK" status --json --hold-file "$HOLD"
+    [[ $output == *'"state":"lost"'*'"cause":"its lock file is gone"'* ]]
+    [ ! -e locks ]
+    mv aside locks
+    status_is 0
+}
+
+@test "status and release report a broken lock as lost, and leave its next holder alone" {
+    acquire --owner same "$LOCK"
     ddblock break --yes "$LOCK"
-    HOLD=$HOLD.2 acquire "$LOCK"
+    status_is 76
+    HOLD=$HOLD.2 acquire --owner same "$LOCK"
+    run -76 --separate-stderr "$DDBLOCK" status --hold-file "$HOLD"
+    # shellcheck disable=SC2154 # bats sets it
+    [[ ${#stderr_lines[@]} -eq 1 && $stderr == *'"build" was lost: '*same* && $output == *'state         lost'* ]]
+    run -0 --separate-stderr "$DDBLOCK" status --hold-file "$HOLD.2"
+    [ -z "$stderr" ]
     run -76 "$DDBLOCK" release --hold-file "$HOLD"
     [ ! -e "$HOLD" ]
     run -0 "$DDBLOCK" release --hold-file "$HOLD.2"

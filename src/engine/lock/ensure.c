@@ -80,10 +80,11 @@ ddblock_status lock_await_remaining_ms(struct ddblock_lock *lock, int64_t ms,
 
 /* A read that is under way does not count, because the lock may have been broken since it was sent.
  */
-void lock_verify(ddblock_lock *lock)
+bool lock_verify(ddblock_lock *lock)
 {
     const struct machine *machine = &lock->tasks[0].machine;
     struct instant since = clock_now();
+    bool failed;
 
     (void)pthread_mutex_lock(&lock->engine->mutex);
     while (view_is_held(lock->view) && !machine_is_verified(machine, since)) {
@@ -92,7 +93,10 @@ void lock_verify(ddblock_lock *lock)
         }
         (void)call_wait(lock->engine, &lock->calls, INSTANT_NEVER);
     }
+    failed =
+        view_is_held(lock->view) && (machine->verify.forbidden || machine->verify.failures > 0);
     (void)pthread_mutex_unlock(&lock->engine->mutex);
+    return !failed;
 }
 
 ddblock_status lock_ensure(struct ddblock_lock *lock, int64_t ms, ddblock_error *error)
@@ -108,7 +112,7 @@ ddblock_status lock_ensure(struct ddblock_lock *lock, int64_t ms, ddblock_error 
                           (long long)ms, (long long)most_ms, option_name("lease_duration_ms"));
     }
     if (config->kind == DDBLOCK_FAIL_CLOSED && config->heartbeat.ns == 0) {
-        lock_verify(lock);
+        (void)lock_verify(lock);
     }
     (void)pthread_mutex_lock(&lock->engine->mutex);
     if (lock->view->acquired == DDBLOCK_PENDING) {
