@@ -53,7 +53,7 @@ static const struct help help = {
              "is released, and its tokens continue to rise; a fail-closed lock is deleted.\n"
              "Before it asks, it watches for heartbeats for up to five seconds. It does\n"
              "nothing if the lock has a new holder by then. A live holder keeps running until\n"
-             "its next heartbeat or, if the lock is fail-closed, until it is done.\n",
+             "its next heartbeat.\n",
     .options = break_option_table,
     .notes = LOCATION_SLOT_HELP "\n" LOCATION_KEY_HELP,
     .statuses =

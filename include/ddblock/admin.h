@@ -14,8 +14,7 @@ extern "C" {
 /* Breaks a lock whose holder is dead or must stop. A fail-open lock is released, and its tokens
  * keep increasing; a fail-closed one is deleted. This succeeds only if the item is still the one in
  * `shown`, so a heartbeat in between prevents it. A live holder learns of the loss at its next
- * heartbeat, or, if fail-closed, at its release; until then two clients may believe that they hold
- * the lock.
+ * heartbeat; until then two clients may believe that they hold the lock.
  *
  * Returns DDBLOCK_OK; DDBLOCK_INVALID if `shown` is not a held lock; DDBLOCK_IN_DOUBT; or what
  * ddblock_show returns. Here DDBLOCK_NOT_ACQUIRED means that the item has changed since it was
