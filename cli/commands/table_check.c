@@ -43,61 +43,16 @@ static void print_finding(void *user, const ddblock_finding *finding)
     }
 }
 
-/* Returns the key to read. It is the key of the test item of "ddblock doctor", so an IAM policy
- * that allows only certain keys needs just one entry for both commands. */
-static ddblock_key sample_key(ddblock_key_type type)
-{
-    static const char name[] = "ddblock-doctor";
-
-    switch (type) {
-    case DDBLOCK_KEY_NUMBER:
-        return ddblock_key_number("0");
-    case DDBLOCK_KEY_BINARY:
-        return ddblock_key_binary(name, sizeof(name) - 1);
-    case DDBLOCK_KEY_STRING:
-        return ddblock_key_string(name);
-    case DDBLOCK_KEY_NONE:
-        break;
-    }
-    return (ddblock_key){.type = DDBLOCK_KEY_NONE};
-}
-
-/* Checks the types of the table's keys. This reads a lock whose keys have the types in the
- * options, or else are strings. That fails if the table's types differ, even if DescribeTable is
- * denied. */
-static ddblock_status check_types(const struct location *location, bool *told, ddblock_error *error)
-{
-    ddblock_id id = {.partition = sample_key(location->partition.type),
-                     .sort = sample_key(location->sort.type)};
-    ddblock_store *store = NULL;
-    ddblock_info info = {0};
-    ddblock_status status = location_open(location, NULL, &store, error);
-
-    if (status == DDBLOCK_OK) {
-        status = ddblock_show(store, &id, &info, error);
-    }
-    ddblock_store_close(store);
-    if (status != DDBLOCK_OK) {
-        (void)printf("wrong: keys: %s\n", error->message);
-        *told = true;
-    }
-    return status;
-}
-
 static int check(const struct location *location)
 {
     char shown[ESCAPED_SIZE];
     ddblock_dynamodb_options dynamodb = location_dynamodb_options(location);
-    struct examination examination = {.given = location_given_types(location)};
+    struct examination examination = {.types = location_key_types(location)};
     ddblock_error error = {0};
     bool told = false;
     ddblock_status status;
 
     status = table_examine_for_tool(&dynamodb, examination, print_finding, &told, &error);
-    /* If something else is already wrong, the read would only report the same error. */
-    if (status == DDBLOCK_OK) {
-        status = check_types(location, &told, &error);
-    }
     if (!told) {
         (void)printf("table %s is as it should be\n",
                      escape_string(shown, sizeof(shown), location->table));

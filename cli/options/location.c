@@ -249,12 +249,9 @@ ddblock_id location_id(const struct location *location)
     return id;
 }
 
-struct key_types location_given_types(const struct location *location)
+struct key_types location_key_types(const struct location *location)
 {
-    return (struct key_types){
-        .partition = (char)(location->partition.has_type ? location->partition.type : 0),
-        .sort = (char)(location->sort.has_type ? location->sort.type : 0),
-    };
+    return (struct key_types){(char)location->partition.type, (char)location->sort.type};
 }
 
 ddblock_dynamodb_options location_dynamodb_options(const struct location *location)

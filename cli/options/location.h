@@ -102,8 +102,8 @@ ddblock_id location_id(const struct location *location);
 /* The options of the table, for the library. */
 ddblock_dynamodb_options location_dynamodb_options(const struct location *location);
 
-/* The types that the user has spelled out in --partition-key and --sort-key. */
-struct key_types location_given_types(const struct location *location);
+/* The types of --partition-key and --sort-key. */
+struct key_types location_key_types(const struct location *location);
 
 /* Opens the store for commands that only read: a missing file is an error, and is not created. */
 ddblock_status location_open_existing(const struct location *location, ddblock_store **ret_store,

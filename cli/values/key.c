@@ -41,7 +41,7 @@ ddblock_status key_spec_parse(const char *option, const char *text, struct key_s
                                reserved[i]);
         }
     }
-    *ret_spec = (struct key_spec){.type = type, .has_type = colon != NULL};
+    *ret_spec = (struct key_spec){.type = type};
     memcpy(ret_spec->name, text, size);
     return DDBLOCK_OK;
 }

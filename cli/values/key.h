@@ -11,7 +11,6 @@
 struct key_spec {
     char name[KEY_NAME_SIZE_MAX + 1];
     ddblock_key_type type;
-    bool has_type; /* the user has spelled out the type */
 };
 
 /* Reads NAME, NAME:S, NAME:N or NAME:B; without a type it is S. A name with a colon in it

@@ -12,11 +12,8 @@ struct key_types {
 
 /* A zeroed struct asks for what ddblock_table_examine does. */
 struct examination {
-    struct key_types given; /* the types that the user has spelled out */
-    /* Also report on the permission for fences, and on given types that are not the table's. The
-     * users of "ddblock table check" expect no note for a table that suits their locks, and that
-     * command reports wrong types itself, as an error. */
-    bool for_doctor;
+    struct key_types types; /* those of the tool's locks */
+    bool for_doctor;        /* also report on the permission for fences */
 };
 
 #endif

@@ -14,6 +14,7 @@ struct table_description {
     char status[48]; /* such as "ACTIVE"; the longest status has 35 characters */
     struct table_key partition;
     struct table_key sort;
+    struct table_key clash; /* an index's key that every lock writes with another type, if any */
     bool deletion_protection;
     bool on_demand;
     int64_t read_units;  /* per second: provisioned, or the maximum on demand; -1 if not given */

@@ -93,22 +93,31 @@ test("a role for fail-closed locks learns that only fail-open locks need UpdateI
     assert.doesNotMatch(await table.doctor(69), /fail-open/);
 });
 
-test("doctor notes a given type that is not the table's, and table check fails", { skip: !ENDPOINT }, async t =>
+test("a policy must allow the return values of an acquisition", { skip: !ENDPOINT }, async t =>
+{
+    const table = await createTable(t);
+
+    for (const value of ["UPDATED_NEW", "ALL_OLD"])
+    {
+        table.denies = (operation, parameters) => Object.values(parameters).includes(value);
+        await table.expect(69, "run --table TABLE a -- true");
+        for (const output of [await table.doctor(69), await table.check(69)])
+        {
+            assert.match(output, new RegExp(`dynamodb:ReturnValues must allow .*${value}`));
+        }
+    }
+});
+
+test("a type that is not the table's fails, even if it is only the default", { skip: !ENDPOINT }, async t =>
 {
     const table = await createTable(t, ["--partition-key id:N --sort-key part:B"]);
 
-    for (const keys of ["--partition-key id:S --sort-key part:B", "--partition-key id:N --sort-key part:S"])
+    for (const keys of ["--sort-key part:B", "--partition-key id:N --sort-key part:S"])
     {
-        const report = await table.doctor(0, keys);
-
-        assert.match(report, /keys: locks with these options fail, because .* "id" \(N\) and the sort key "part" \(B\)/);
-        assert.doesNotMatch(report, /as in the options/);
+        assert.match(await table.doctor(78, keys), /BAD +keys: .* "id" \(N\) and the sort key "part" \(B\)/);
         assert.deepEqual((await table.check(78, keys)).match(/^\w+: keys/gm), ["wrong: keys"]);
     }
-    for (const keys of ["--sort-key part", "--partition-key id:N --sort-key part:B"])
-    {
-        assert.match(await table.doctor(0, keys), /keys: as in the options, of type N and B\n/);
-    }
+    assert.match(await table.doctor(0, "--partition-key id:N --sort-key part:B"), /keys: as in the options, of type N and B\n/);
 });
 
 test("without DescribeTable, keys of the given types pass", { skip: !ENDPOINT }, async t =>
@@ -124,16 +133,13 @@ test("without DescribeTable, keys of the given types pass", { skip: !ENDPOINT },
     }
 });
 
-test("without DescribeTable, a wrong type for a string key is still only a note for doctor", { skip: !ENDPOINT }, async t =>
+test("without DescribeTable, a wrong type for a string key fails", { skip: !ENDPOINT }, async t =>
 {
     const table = await createTable(t);
 
     table.denies = operation => operation === "DescribeTable";
-    assert.match(await table.doctor(0, "--partition-key id:N"), /keys: locks with these options fail/);
+    await table.doctor(78, "--partition-key id:N");
     await table.check(78, "--partition-key id:N");
-    /* A policy's dynamodb:LeadingKeys denies the test item's number before DynamoDB can reject its type. */
-    table.denies = (operation, parameters) => operation === "DescribeTable" || parameters.Key?.id.N !== undefined;
-    assert.match(await table.doctor(0, "--partition-key id:N"), /keys: locks with these options fail/);
 });
 
 test("the first problem decides the exit status, whatever the later stages find", { skip: !ENDPOINT }, async t =>

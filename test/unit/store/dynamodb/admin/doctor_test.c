@@ -196,6 +196,36 @@ TEST(what_is_wrong_with_the_table)
                 DDBLOCK_OK, "GOOD replicas: eu-central-1 and others, strongly consistent");
 }
 
+TEST(an_index_must_have_the_type_that_locks_write)
+{
+    static const char *const attributes[][2] = {
+        {"guid", "B"},
+        {"owner", "S"},
+        {"fencingToken", "N"},
+        {"leaseDurationMs", "N"},
+        {"lockAcquiredTimeUnixMs", "N"},
+        {"title", "SNB"},
+    };
+    char body[256];
+    char words[100];
+
+    for (size_t i = 0; i < ARRAY_SIZE(attributes); i++) {
+        for (const char *type = "SNB"; *type != '\0'; type++) {
+            bool fits = strchr(attributes[i][1], *type) != NULL;
+
+            (void)snprintf(
+                body, sizeof(body),
+                "{\"Table\":{\"TableStatus\":\"ACTIVE\",\"KeySchema\":[{\"AttributeName\":\"id\"}],"
+                "\"AttributeDefinitions\":[{\"AttributeName\":\"%s\",\"AttributeType\":\"%c\"}]}}",
+                attributes[i][0], *type);
+            (void)snprintf(words, sizeof(words), "BAD indexes: an index has the key %s of type %c",
+                           attributes[i][0], *type);
+            expect_with(DESCRIBE, 200, body, fits ? DDBLOCK_OK : DDBLOCK_WRONG_SCHEMA,
+                        fits ? "GOOD keys" : words);
+        }
+    }
+}
+
 #define PROVISIONED(reads, writes)                                                                 \
     ",\"ProvisionedThroughput\":{\"ReadCapacityUnits\":" #reads ",\"WriteCapacityUnits\":" #writes \
     "}"
