@@ -26,6 +26,7 @@ write_suites() {
     cat >test/last_release/suites.toml <<'END'
 tool = { file = "test/docs/a.bats" }
 some = { file = "test/docs/a.bats", cases = ["same", "skipped"] }
+others = { file = "test/docs/a.bats", without = ["changed"] }
 node = { file = "bindings/node/test/a.test.js" }
 python = { file = "bindings/python/test/test_a.py" }
 example = { file = "test/docs/example.bats", examples = ["number"] }
@@ -105,6 +106,7 @@ only_listed_cases_fail() {
 }
 
 @test "a suite runs only its cases, and fails if a word selects none" {
+    run -0 suite others
     run -0 suite some
     [[ $output == *test_same*test_skipped* ]]
     sed -i 's/"skipped"/"misspelt"/' test/last_release/suites.toml
