@@ -58,6 +58,12 @@ DDBLOCK_API void ddblock_lock_fd_clear(ddblock_lock *lock);
  * it does not wait. NULL is allowed. */
 DDBLOCK_API void ddblock_release_start(ddblock_lock *lock);
 
+/* Does the same as ddblock_release_start, for a lock under which the program has done nothing. Use
+ * it if you acquire several locks one by one, and a later one fails. If this lock was taken over
+ * from a dead holder, the next holder then gets DDBLOCK_ORIGIN_TAKEN_OVER too, and can make the
+ * repair. ddblock_acquire_all does this by itself. */
+DDBLOCK_API void ddblock_release_unused_start(ddblock_lock *lock);
+
 /* Releases every lock of the client, as ddblock_release_start does, and waits up to timeout_ms for
  * the outcomes. The caller must still free each handle with ddblock_release, which returns the
  * outcome again and may take longer than this timeout, or with ddblock_release_within.

@@ -6,8 +6,8 @@
  * enough to survive one lost request, and short enough for a program that wants to exit. */
 enum { GIVE_BACK_MS_MAX = 10000 };
 
-/* One of our writes may have replaced a dead holder. Once we release the lock, the next holder
- * finds no sign of that death, so we have to report it. */
+/* One of our writes may have replaced a dead holder. Our release must then keep that death
+ * visible: see send_release. */
 static void note_take_over_in_doubt(struct machine *machine)
 {
     if (guid_set_has_take_over(&machine->mine)) {

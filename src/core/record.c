@@ -6,6 +6,16 @@ bool record_is_released(const struct record *record)
     return record->kind == RECORD_FAIL_OPEN && record->lease_ms <= LEASE_RELEASED_MS;
 }
 
+bool record_is_given_back(const struct record *record)
+{
+    return record->kind == RECORD_FAIL_OPEN && record->lease_ms == LEASE_GIVEN_BACK_MS;
+}
+
+bool record_is_free(const struct record *record)
+{
+    return record_is_released(record) || record_is_given_back(record);
+}
+
 bool record_is_observed(const struct record *record, const struct observation *observation)
 {
     return observation->token != 0 && record->token == observation->token &&
@@ -15,7 +25,12 @@ bool record_is_observed(const struct record *record, const struct observation *o
 bool record_is_held(const struct record *record)
 {
     return record->kind == RECORD_FAIL_CLOSED ||
-           (record->kind == RECORD_FAIL_OPEN && !record_is_released(record));
+           (record->kind == RECORD_FAIL_OPEN && !record_is_free(record));
+}
+
+const char *record_owner(const struct record *record)
+{
+    return record_is_given_back(record) ? "" : record->owner;
 }
 
 enum liveness record_liveness(const struct record *record, int64_t wall_ms)
@@ -25,7 +40,9 @@ enum liveness record_liveness(const struct record *record, int64_t wall_ms)
 
 struct pause_status record_pause(const struct record *record, int64_t wall_ms)
 {
-    return pause_classify(record->owner, record->kind == RECORD_FAIL_OPEN ? record->lease_ms : 0,
+    bool has_lease = record->kind == RECORD_FAIL_OPEN && !record_is_free(record);
+
+    return pause_classify(record->owner, has_lease ? record->lease_ms : 0,
                           record->acquired_time_unix_ms, wall_ms);
 }
 

@@ -19,12 +19,14 @@ enum record_kind {
                            record, as defect says. A fail-closed acquisition waits for it to go */
 };
 
-/* A lease of 1 ms or less means released. */
-enum { LEASE_RELEASED_MS = 1 };
+/* A lease of 1 ms or less means released. One of 2 ms means "free after a death": somebody has
+ * taken the lock over and given it back unused. docs/protocol.md, "Giving a takeover back". */
+enum { LEASE_RELEASED_MS = 1, LEASE_GIVEN_BACK_MS = 2 };
 
-/* The bounds of a lease. The shortest is 2 ms, because 1 ms means released. With a lease of 2^31 ms
- * or more, the timer of a waiter that uses the npm package would overflow (setTimeout takes 32
- * bits), and that waiter would steal the lock. */
+/* The bounds of the lease that a program may ask for. The shortest is lengthened by a millisecond,
+ * since it has the meaning above. With a lease of 2^31 ms or more, the timer of a waiter that uses
+ * the npm package would overflow (setTimeout takes 32 bits), and that waiter would steal the lock.
+ */
 #define LEASE_MIN_MS ((int64_t)2)
 #define LEASE_MAX_MS ((int64_t)INT32_MAX)
 
@@ -45,7 +47,8 @@ struct record {
     struct queue_numbers waiters;  /* fail-open */
     char owner[OWNER_SIZE_MAX + 1];
     /* Fail-open: a waiter may take over without waiting for the lease. The holder's processes have
-     * all ended, or the item is a pause that may be replaced (note_pause in wait.c). */
+     * all ended, the item was given back, or it is a pause that may be replaced (note_unused in
+     * wait.c). */
     bool abandoned;
     /* Fail-open, in a lock file: the holder's command is still running, so the lock cannot be taken
      * over even after its lease has ended. */
@@ -71,8 +74,18 @@ struct observation {
 /* True for a fail-open item that anyone may acquire at once. */
 bool record_is_released(const struct record *record);
 
+/* True for a fail-open item that anyone may take over at once. Its owner and data are those of the
+ * process that gave it back, and must not be reported. */
+bool record_is_given_back(const struct record *record);
+
+/* True for a fail-open item that was released or given back. */
+bool record_is_free(const struct record *record);
+
 /* True for a lock of either kind that has a holder, alive or not. */
 bool record_is_held(const struct record *record);
+
+/* Returns the owner that may be shown, or "". */
+const char *record_owner(const struct record *record);
 
 /* Returns liveness_reached for the item's holder. */
 enum liveness record_liveness(const struct record *record, int64_t wall_ms);

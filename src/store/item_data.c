@@ -6,7 +6,7 @@
 const struct item_data *item_data_of_holder(const struct item_data *data,
                                             const struct record *record)
 {
-    bool held = record->kind == RECORD_FAIL_OPEN && !record_is_released(record);
+    bool held = record->kind == RECORD_FAIL_OPEN && !record_is_free(record);
 
     return data != NULL && data->size > 0 && held && data->token == record->token ? data : NULL;
 }
@@ -21,7 +21,7 @@ bool item_data_write(struct item_data *data, const struct request *request,
         data->token = record->token;
         return true;
     }
-    if (request->data || record->token != data->token || record_is_released(record)) {
+    if (request->data || record->token != data->token || record_is_free(record)) {
         *data = (struct item_data){0};
         return had_some;
     }

@@ -37,6 +37,7 @@ static bool transition_allowed(const struct request *request, const struct recor
     case REQUEST_TAKE_OVER:
         return open && guid_is_observed(request, record) &&
                record->token == request->observed_token && !record_is_released(record) &&
+               (request->given_back || !record_is_given_back(record)) &&
                !once_is_refused(&request->run, &record->runs, request->future_mark_unix_ms);
     case REQUEST_RENEW:
         return open && guid_is_mine(request, record) && record->token == request->observed_token &&
@@ -57,7 +58,7 @@ static bool transition_allowed(const struct request *request, const struct recor
         return open && record->token == request->observed_token;
     case REQUEST_RAISE:
         return record->kind == RECORD_ABSENT ||
-               (record_is_released(record) && record->token < request->observed_token);
+               (record_is_free(record) && record->token < request->observed_token);
     case REQUEST_JOIN:
         return open && record->waiters.count < QUEUE_CAPACITY;
     case REQUEST_LEAVE:
@@ -100,7 +101,7 @@ static struct record record_held(const struct request *request, const char *owne
         .waiters = before->waiters,
     };
 
-    assert(request->lease_ms >= LEASE_MIN_MS && request->lease_ms <= LEASE_MAX_MS);
+    assert(request->lease_ms > LEASE_GIVEN_BACK_MS && request->lease_ms <= LEASE_MAX_MS);
     once_begin(&request->run, &record.runs);
     queue_numbers_remove(&record.waiters, &request->waiters);
     text_copy(record.owner, sizeof(record.owner), bytes_from_string(owner));
@@ -134,6 +135,9 @@ static void transition_effect(const struct request *request, const char *owner,
         return;
     case REQUEST_RELEASE:
         record->lease_ms = request->forget_ms > 0 ? -request->forget_ms : LEASE_RELEASED_MS;
+        if (request->given_back) {
+            record->lease_ms = LEASE_GIVEN_BACK_MS;
+        }
         record->acquired_time_unix_ms = request->wall_ms;
         if (request->run.due_unix_ms > 0) {
             once_succeed(&request->run, &record->runs);
@@ -148,7 +152,7 @@ static void transition_effect(const struct request *request, const char *owner,
         record->kind = RECORD_FAIL_OPEN;
         record->guid = foreign_guid_from(&request->fresh);
         record->token = request->observed_token;
-        record->lease_ms = LEASE_RELEASED_MS;
+        record->lease_ms = record_is_given_back(record) ? LEASE_GIVEN_BACK_MS : LEASE_RELEASED_MS;
         record->acquired_time_unix_ms = request->wall_ms;
         return;
     case REQUEST_RESET:

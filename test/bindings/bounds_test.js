@@ -19,6 +19,7 @@ const COPIES = [
     ["include/ddblock/inspect.h", "DDBLOCK_GUID_SIZE", { node: "GUID_SIZE" }],
     ["src/conventions/bounds.h", "RETRY_COUNT_MAX", { node: "RETRY_COUNT_MAX" }],
     ["src/core/record.h", "LEASE_MIN_MS", { node: "LEASE_MS_MIN" }],
+    ["src/core/record.h", "LEASE_GIVEN_BACK_MS", { node: "GIVEN_BACK_LEASE_MS" }],
     ["src/core/record.h", "LEASE_RELEASED_MS", { node: "RELEASED_LEASE_MS" }],
     ["src/ddblock_request.c", "TIMEOUT_MS_DEFAULT", { node: "TIMEOUT_MS" }],
     ["src/engine/lock/ensure.c", "ENSURE_TRIES_MAX", { node: "ENSURE_TRIES_MAX" }],

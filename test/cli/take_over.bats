@@ -27,3 +27,30 @@ kill_holder() {
     run -0 with_wall_clock 10 ddblock pause --for 1h --wait 0 --limit 2 "$LOCK"
     [[ $output == *'its last holder died'* ]]
 }
+
+# Two runs with --also take $LOCK over and give it back.
+check_given_back() {
+    kill_holder
+    LOCK="$LOCK next" start_holder --lease 1m
+    for _ in 1 2; do
+        run -75 with_wall_clock 10 ddblock run --no-wait --owner quitter --also "$LOCK next" "$LOCK" -- true
+    done
+    run ddblock show "$LOCK"
+    [[ $output == *released* && $output != *quitter* ]]
+    ddblock raise --above 100 "$LOCK"
+    # shellcheck disable=SC2016 # for the inner shell
+    run -0 ddblock run --no-wait "$LOCK" -- sh -c 'echo "after $DDBLOCK_TAKEN_OVER_FROM $DDBLOCK_TAKEN_OVER_TOKEN"'
+    [[ $output == *'after unknown 0'* && $output != *quitter* ]]
+    run -0 ddblock run --no-wait "$LOCK" -- env
+    [[ $output != *TAKEN_OVER* ]]
+}
+
+@test "in a file, a takeover that is given back still tells the next run of the death" {
+    use_file
+    check_given_back
+}
+
+@test "in a table, a takeover that is given back still tells the next run of the death" {
+    use_dynamodb
+    check_given_back
+}

@@ -249,6 +249,6 @@ CASE(a_take_over_that_is_confirmed_too_late_is_given_back_with_a_warning)
     pass(700, stalls);
     assert_int_equal(expect_result(lock, answers, DDBLOCK_UNAVAILABLE, &error), 301);
     assert_contains(error.message, "settle time");
-    assert_true(record_is_released(&f->fake.record));
+    assert_true(record_is_given_back(&f->fake.record));
     assert_contains(warnings, "was taken over from alice");
 }

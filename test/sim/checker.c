@@ -185,6 +185,7 @@ static void note_sent(struct checker *checker, const struct history_event *event
     if (event->item != acquisition->item) {
         go_on(checker, event);
     }
+    acquisition->tried_take_over |= event->write == WRITE_TAKE_OVER;
     if (event->write == WRITE_JOIN) {
         acquisition->number = event->number;
     }

@@ -41,6 +41,7 @@ struct acquisition {
 
     int64_t first_sent_ns; /* -1: it has sent nothing */
     int64_t took_over_ns;  /* when it took over from another; -1: it acquired what was free */
+    bool tried_take_over;  /* it has sent a TAKE OVER */
     bool exported;         /* it was exported and not adopted yet */
     bool adopted;          /* it was adopted */
 
@@ -112,6 +113,7 @@ struct item {
     uint64_t guid;
     bool present;
     bool held;
+    bool given_back; /* it is not held, but must be taken over */
     bool closed;
     bool spoiled;
     uint64_t token;

@@ -13,8 +13,9 @@ static const struct acquisition *first_waiter(const struct checker *checker, uin
                     (!item->present || item->closed == acquisition->closed);
         bool begun = !acquisition->in_wait_list || acquisition->first_sent_ns >= 0;
         bool settles = acquisition->settle_ns > 0 && acquisition->confirmed_ns > at_ns;
+        bool is_released = !item->held && !item->given_back;
         bool has_time =
-            !acquisition->has_result && (!item->held || checker_may_take_over(acquisition, at_ns));
+            !acquisition->has_result && (is_released || checker_may_take_over(acquisition, at_ns));
 
         if (acquisition->waiting && !acquisition->npm && fits && begun && !settles && has_time &&
             !checker->asleep[acquisition->actor]) {

@@ -33,13 +33,15 @@ static bool has_known_dead(const struct checker *checker, const struct acquisiti
            at_ns - look->since_ns > lease_ns;
 }
 
-/* Whether an item has been free since before the acquisition asked. */
+/* Whether an item has been free since before the acquisition asked. One that was given back counts
+ * if there was time to take it over. */
 static bool was_free(const struct checker *checker, const struct acquisition *acquisition,
-                     uint32_t number)
+                     uint32_t number, int64_t at_ns)
 {
     const struct item *item = &checker->items[number];
 
     return !item->held && !item->spoiled && !acquisition->applied &&
+           (!item->given_back || checker_may_take_over(acquisition, at_ns)) &&
            item->changed_ns < acquisition->first_sent_ns &&
            checker->calm_ns < acquisition->first_sent_ns;
 }
@@ -69,7 +71,7 @@ void check_dead(struct checker *checker, const struct history_event *event)
         }
         if (checker->calm && event->status == DDBLOCK_NOT_ACQUIRED &&
             checker_wants(acquisition, i) && !ran_out_of_time &&
-            was_free(checker, acquisition, i)) {
+            was_free(checker, acquisition, i, event->at_ns)) {
             checker_broken(checker, event, 5,
                            "told not acquired, and a slot was free all the time");
         }

@@ -25,6 +25,9 @@ static void check_acquired(struct checker *checker, const struct history_event *
     if (!acquisition->closed && event->token <= item->token_max) {
         checker_broken(checker, event, 1, "a fencing token does not exceed those before it");
     }
+    if (item->given_back && event->write == WRITE_ACQUIRE && !acquisition->npm) {
+        checker_broken(checker, event, 11, "a lock that was given back is acquired as released");
+    }
     if (acquisition->closed && item->present) {
         checker_broken(checker, event, 2, "a fail-closed lock was acquired over an item");
     }
@@ -77,6 +80,20 @@ static void check_renewed(struct checker *checker, const struct history_event *e
         checker_broken(checker, event, 4, "a renewal brought a released lock back to life");
     }
     item->token_max = event->token;
+}
+
+/* Promise 11. */
+static void check_given_back(struct checker *checker, const struct history_event *event)
+{
+    const struct acquisition *acquisition = checker_acquisition(checker, event->acquisition);
+    bool is_unused = !acquisition->npm && acquisition->token == 0;
+
+    if (is_unused && acquisition->took_over_ns >= 0 && !event->given_back) {
+        checker_broken(checker, event, 11, "a take-over that is given back hides a holder's death");
+    }
+    if (event->given_back && !(is_unused && acquisition->tried_take_over)) {
+        checker_broken(checker, event, 11, "a release says that a holder has died");
+    }
 }
 
 static void check_released(struct checker *checker, const struct history_event *event)
@@ -159,6 +176,7 @@ void check_write(struct checker *checker, const struct history_event *event)
         break;
     case WRITE_RELEASE:
         check_released(checker, event);
+        check_given_back(checker, event);
         break;
     case WRITE_BREAK:
     case WRITE_DELETE:
@@ -180,6 +198,7 @@ void check_write(struct checker *checker, const struct history_event *event)
     item->token = event->token;
     item->lease_ns = event->lease_ns;
     item->held = event->lease_ns > 0;
+    item->given_back = event->given_back;
     item->changed_ns = event->at_ns;
     item->runs = event->runs;
 }

@@ -5,7 +5,7 @@
 #include "sim/world.h"
 
 /* A change to the protocol or the simulator changes this number; the failure shows the new one. */
-#define DIGEST UINT64_C(0x8d8dc298337f45ac)
+#define DIGEST UINT64_C(0xfee37165acf270ee)
 
 enum { SEEDS = 200 };
 

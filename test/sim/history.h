@@ -112,6 +112,7 @@ struct history_event {
     uint64_t guid;    /* what it writes, or what stood there; 0: none. NOTICE: the reported one */
     uint64_t token;   /* WRITE: the new value; NOTICE: the reported one */
     int64_t lease_ns; /* WRITE: the new value; 0: released */
+    bool given_back;  /* WRITE: the lock is then free after a death; lease_ns is 0 */
     int64_t good_until_ns; /* SENT: how long its sender may believe in it */
     int64_t over_at_ns;    /* SENT: … and then its lease is over, without a margin */
     uint64_t data;         /* WRITE: what a reader is shown as the data of the holder; 0: none */

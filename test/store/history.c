@@ -225,9 +225,19 @@ static void draw_waiters(struct history *history, struct request *request)
     }
 }
 
+static bool draw_given_back(struct history *history, struct situation situation)
+{
+    if (situation.kind == REQUEST_TAKE_OVER) {
+        return record_is_given_back(&history->item.outcome.record) && chance(history, 700);
+    }
+    /* Only an unused lock is given back, and a client that has released it never does so later. */
+    return situation.kind == REQUEST_RELEASE && !situation.is_run &&
+           !record_is_released(&history->item.outcome.record) && chance(history, 300);
+}
+
 struct step history_draw(struct history *history, struct situations *situations)
 {
-    static const int64_t leases_ms[] = {LEASE_MIN_MS, 777, 10000, LEASE_MAX_MS};
+    static const int64_t leases_ms[] = {LEASE_GIVEN_BACK_MS + 1, 777, 10000, LEASE_MAX_MS};
     struct step step = {.situation = draw_situation(history, situations)};
     struct request *request = &step.request;
     unsigned uses = USES[step.situation.kind];
@@ -239,6 +249,8 @@ struct step history_draw(struct history *history, struct situations *situations)
     request->lease_ms = PICK(history, leases_ms);
     request->forget_ms =
         (uses & FORGET) && chance(history, history->forget_permille) ? FORGET_MS : 0;
+    request->given_back = draw_given_back(history, step.situation);
+    request->forget_ms = request->given_back ? 0 : request->forget_ms;
     request->observed_token = (uses & TOKEN) ? draw_token(history, step.situation) : 0;
     draw_guids(history, &step);
     if (step.situation.is_run) {

@@ -200,7 +200,7 @@ TEST(no_heartbeat_gets_through_while_it_settles)
                      "[ 995] A  tick -> RENEW A6 of A2 A3 A4 A5\n"
                      "[1049] A  no reply -> RELEASE A2 A3 A4 A5 A6\n"
                      "[1049] A  applied -> not acquired: UNAVAILABLE, end\n");
-    EXPECT_ITEM(&w, "A2/5 released");
+    EXPECT_ITEM(&w, "A2/5 for 2");
 }
 
 /* The machine stood still while it settled: the deadline is compared first. */
@@ -235,7 +235,7 @@ TEST(cancelled_while_it_settles)
     EXPECT_TRACE(&w, "[1000] A  cancel -> RELEASE A2\n"
                      "[1000] A  cancel\n"
                      "[1000] A  applied -> not acquired: CANCELLED, end\n");
-    EXPECT_ITEM(&w, "A2/5 released");
+    EXPECT_ITEM(&w, "A2/5 for 2");
 }
 
 TEST(released_while_it_settles)
@@ -265,7 +265,7 @@ TEST(cancelled_while_it_settles_and_is_renewed)
                      "[1200] A  release\n"
                      "[1390] A  applied -> RELEASE A3\n"
                      "[1390] A  applied -> not acquired: CANCELLED, end\n");
-    EXPECT_ITEM(&w, "A3/5 released");
+    EXPECT_ITEM(&w, "A3/5 for 2");
 }
 
 /* The same, and the heartbeat brings bad news. */

@@ -37,13 +37,13 @@ void info_from_record(ddblock_info *info, const struct record *record, const str
     bool open = record->kind == RECORD_FAIL_OPEN;
 
     memset(info, 0, sizeof(*info));
-    info->kind = record_is_released(record) ? DDBLOCK_ITEM_RELEASED : kinds[record->kind];
+    info->kind = record_is_free(record) ? DDBLOCK_ITEM_RELEASED : kinds[record->kind];
     info->fencing_token = open ? record->token : 0;
-    info->lease_duration_ms = !open                        ? 0
-                              : record_is_released(record) ? LEASE_RELEASED_MS
-                                                           : record->lease_ms;
+    info->lease_duration_ms = !open                    ? 0
+                              : record_is_free(record) ? LEASE_RELEASED_MS
+                                                       : record->lease_ms;
     info->acquired_time_unix_ms = open ? record->acquired_time_unix_ms : -1;
-    text_copy(info->owner, sizeof(info->owner), bytes_from_string(record->owner));
+    text_copy(info->owner, sizeof(info->owner), bytes_from_string(record_owner(record)));
     info->defect = record->defect;
     info->by_other_client = record->by_other_client;
     info->waiters = open ? record->waiters.count : 0;

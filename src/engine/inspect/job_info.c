@@ -69,8 +69,7 @@ static bool has_unrecorded_run(const struct record *record, const struct job_log
 
 static void add_unrecorded_run(struct job_log *log, const struct record *record)
 {
-    bool ended =
-        record_is_released(record) && record->runs.done_unix_ms != record->runs.begun_unix_ms;
+    bool ended = record_is_free(record) && record->runs.done_unix_ms != record->runs.begun_unix_ms;
     struct job_entry entry = {
         .started_unix_ms = record->runs.begun_unix_ms,
         .due_unix_ms = record->runs.begun_unix_ms,
@@ -81,7 +80,7 @@ static void add_unrecorded_run(struct job_log *log, const struct record *record)
         .cause = JOB_ONCE,
     };
 
-    job_entry_set_host(&entry, record->owner);
+    job_entry_set_host(&entry, record_owner(record));
     job_log_push(log, &entry, NULL);
     log->token = record->token;
 }

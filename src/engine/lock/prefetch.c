@@ -48,7 +48,7 @@ static void save_observation(const struct prefetch *prefetch, const struct event
     const struct record *record = &event->outcome->record;
     struct observation observation = {record->guid, record->token, event->now};
 
-    if (record->kind != RECORD_FAIL_OPEN || record_is_released(record)) {
+    if (record->kind != RECORD_FAIL_OPEN || record_is_free(record)) {
         return;
     }
     (void)pthread_mutex_lock(&prefetch->engine->mutex);

@@ -213,9 +213,10 @@ static void add_values(struct dynamodb_body *body, const struct dynamodb_table *
 {
     const struct request *request = submission->request;
     const struct shape *shape = shape_of(table, request);
+    const char *constants = request->given_back ? shape->constants_if_given_back : shape->constants;
 
-    if (shape->constants != NULL) {
-        dynamodb_body_values(body, shape->constants);
+    if (constants != NULL) {
+        dynamodb_body_values(body, constants);
     }
     add_numbers(body,
                 shape->mentions | (is_forgotten(submission) ? EXPIRY : 0) |

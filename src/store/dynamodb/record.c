@@ -257,7 +257,7 @@ void dynamodb_record_data(struct bytes item, const struct record *record,
 
     ret_data->token = 0;
     ret_data->size = 0;
-    if (record->kind == RECORD_FAIL_OPEN && !record_is_released(record) &&
+    if (record->kind == RECORD_FAIL_OPEN && !record_is_free(record) &&
         number_find(item, "dataToken", &token) && (uint64_t)token == record->token &&
         attribute_find(item, "data", &attribute) && attribute.type == 'B' && attribute.is_whole &&
         base64_decode(attribute_bytes(&attribute), ret_data->bytes, DATA_SIZE_MAX, &size)) {

@@ -10,11 +10,13 @@
 #include "core/queue_numbers.h"
 
 /* Constant values, as JSON. */
-#define RELEASED "\":released\":{\"N\":\"1\"}"
+#define RELEASED   "\":released\":{\"N\":\"1\"}"
+#define GIVEN_BACK "\":released\":{\"N\":\"2\"}"
 #define COUNTING                                                                                   \
     "\":zero\":{\"N\":\"0\"},\":one\":{\"N\":\"1\"},\":max\":{\"N\":\"9007199254740990\"}"
 
 static_assert(LEASE_RELEASED_MS == 1 && TOKEN_MAX - 1 == 9007199254740990, "as written above");
+static_assert(LEASE_GIVEN_BACK_MS == 2, "as written above, and in RAISE");
 static_assert(QUEUE_CAPACITY == 32, "as written in JOIN");
 
 /* The attributes that every acquisition sets besides the token. */
@@ -22,10 +24,10 @@ static_assert(QUEUE_CAPACITY == 32, "as written in JOIN");
     "guid = :guid, lockAcquiredTimeUnixMs = :time, #owner = :owner, leaseDurationMs = :lease"
 enum { SETS_HOLDER = GUID | TIME | HOLDER };
 
-/* The assignments that free a lock without its holder's help. The guid changes, so that any request
- * that the holder still sends is refused. */
-#define SET_FREE "leaseDurationMs = :released, guid = :guid, lockAcquiredTimeUnixMs = :time"
-enum { SETS_FREE = GUID | TIME };
+/* The assignments of an operator's write. The guid changes, so that any request
+ * that the last holder still sends is refused. */
+#define SET_VERSION "guid = :guid, lockAcquiredTimeUnixMs = :time"
+enum { SETS_VERSION = GUID | TIME };
 
 /* The item has not changed since it was read. */
 #define IS_UNCHANGED "guid = :seen AND fencingToken = :token"
@@ -70,7 +72,7 @@ static const struct shape SHAPES[REQUEST_KINDS] = {
      * DynamoDB never increments such a token. */
     [REQUEST_ACQUIRE] = ACQUIRE_SHAPE(":one"),
     /* A release keeps the guid and the token, so only the lease shows that the holder has not
-     * died. */
+     * died, or that the owner whom we saw has given the lock back. */
     [REQUEST_TAKE_OVER] =
         {
             .operation = "UpdateItem",
@@ -78,7 +80,8 @@ static const struct shape SHAPES[REQUEST_KINDS] = {
             .update = "SET fencingToken = :next, " SET_HOLDER,
             .data = SET_DATA(":next"),
             .job = SET_RUNS ", jobToken = :next",
-            .constants = RELEASED,
+            .constants = GIVEN_BACK,
+            .constants_if_given_back = RELEASED,
             .mentions = SEEN | TOKEN | NEXT | SETS_HOLDER,
         },
     /* A renewal that arrives after the release must not change the guid: a waiter of the npm
@@ -101,6 +104,7 @@ static const struct shape SHAPES[REQUEST_KINDS] = {
             .update = "SET leaseDurationMs = :released, lockAcquiredTimeUnixMs = :time",
             .job = SET_RUNS,
             .constants = RELEASED,
+            .constants_if_given_back = GIVEN_BACK,
             .mentions = TIME,
             .is_mine = true,
         },
@@ -118,9 +122,9 @@ static const struct shape SHAPES[REQUEST_KINDS] = {
         {
             .operation = "UpdateItem",
             .condition = IS_UNCHANGED,
-            .update = "SET " SET_FREE,
+            .update = "SET leaseDurationMs = :released, " SET_VERSION,
             .constants = RELEASED,
-            .mentions = SEEN | TOKEN | SETS_FREE,
+            .mentions = SEEN | TOKEN | SETS_VERSION,
         },
     [REQUEST_BREAK_CLOSED] =
         {
@@ -130,15 +134,16 @@ static const struct shape SHAPES[REQUEST_KINDS] = {
         },
     /* RAISE increases the token of a free lock. It changes the guid too, so that a late heartbeat
      * of the npm package is refused: that heartbeat writes the whole item, and would restore the
-     * old token. */
+     * old token. It keeps the lease, which may show that a holder has died. */
     [REQUEST_RAISE] =
         {
             .operation = "UpdateItem",
             .condition = "attribute_not_exists(#pk) OR "
-                         "(leaseDurationMs <= :released AND fencingToken < :token)",
-            .update = "SET fencingToken = :token, " SET_FREE,
-            .constants = RELEASED,
-            .mentions = PK | TOKEN | SETS_FREE,
+                         "(leaseDurationMs <= :free AND fencingToken < :token)",
+            .update = "SET fencingToken = :token, "
+                      "leaseDurationMs = if_not_exists(leaseDurationMs, :released), " SET_VERSION,
+            .constants = RELEASED ",\":free\":{\"N\":\"2\"}",
+            .mentions = PK | TOKEN | SETS_VERSION,
         },
     [REQUEST_RESET] =
         {

@@ -27,12 +27,13 @@ enum mention {
  * only if the user has named it (the keys) or its name is a reserved word ("owner", "data"). */
 struct shape {
     const char *operation;
-    const char *condition; /* NULL for a read */
-    const char *update;    /* NULL: none */
-    const char *constants; /* NULL: none */
-    const char *data;      /* added to the update to write data; NULL: not possible */
-    const char *job;       /* added to the update to write or remove a job's outcomes */
-    unsigned mentions;     /* enum mention */
+    const char *condition;               /* NULL for a read */
+    const char *update;                  /* NULL: none */
+    const char *constants;               /* NULL: none */
+    const char *constants_if_given_back; /* replaces them with request.given_back */
+    const char *data;                    /* added to the update to write data; NULL: not possible */
+    const char *job;   /* added to the update to write or remove a job's outcomes */
+    unsigned mentions; /* enum mention */
     /* The condition is prefixed with "guid IN (…)", which lists the guids that we may have
      * written. */
     bool is_mine;

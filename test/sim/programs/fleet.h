@@ -39,6 +39,7 @@ struct command {
     int64_t started_ns;
     int64_t credentials_ns; /* its store cannot send before then */
     bool met_silent_holder; /* by some clock, a holder had let its lease end */
+    bool has_worked;        /* it has got its locks */
     bool has_failed;        /* the program has got a failure, with a hard timeout */
     int64_t closing_ns;     /* when it began to close its store */
 
@@ -49,8 +50,9 @@ struct command {
     struct {
         uint64_t token; /* of its last acquiring write; 0: none */
         enum replaced replaced;
-        bool may_report; /* it has sent a take-over of a holder that was not a pause */
-        bool hidden;     /* it has released the item after it replaced a dead holder */
+        uint64_t given_back_token; /* of a given-back item that it has taken over; 0: none */
+        bool may_report;           /* it has sent a take-over of a holder that was not a pause */
+        bool hidden;               /* it has released the item after it replaced a dead holder */
         bool reported;
     } took[TABLES];
 };

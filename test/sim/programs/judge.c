@@ -39,7 +39,12 @@ static void require(const struct host *host, bool holds, int promise, const char
 
 static bool is_held(const struct record *record)
 {
-    return record->kind == RECORD_FAIL_OPEN && record->lease_ms > 1;
+    return record->kind == RECORD_FAIL_OPEN && record->lease_ms > 2;
+}
+
+static bool is_given_back(const struct record *record)
+{
+    return record->kind == RECORD_FAIL_OPEN && record->lease_ms == 2;
 }
 
 static bool is_pause(const struct record *record)
@@ -74,8 +79,8 @@ static enum replaced replaced_by(const struct judged_item *item, const struct hi
         return earlier == REPLACED_DEAD_HOLDER || is_pause(&item->record) ? earlier
                                                                           : REPLACED_UNCLEAR;
     }
-    return is_held(&item->record) && !is_pause(&item->record) ? REPLACED_DEAD_HOLDER
-                                                              : REPLACED_NOBODY;
+    return judge_has_holder(&item->record) || is_given_back(&item->record) ? REPLACED_DEAD_HOLDER
+                                                                           : REPLACED_NOBODY;
 }
 
 /* The write is one of the command that the host is running now. */
@@ -93,6 +98,9 @@ static void note_taken(struct host *host, const struct history_event *event)
             "a fair waiter goes before a pause");
     command->took[event->item].token = event->token;
     command->took[event->item].replaced = replaced;
+    if (is_given_back(&item->record)) {
+        command->took[event->item].given_back_token = item->record.token;
+    }
     host->fleet->world->coverage.counts[COUNTER_PAUSES_REPLACED] += is_pause(&item->record);
 }
 
@@ -176,6 +184,21 @@ static void follow_queue(struct fleet *fleet, const struct history_event *event,
     }
 }
 
+/* The release is one of the command that the host is running now. */
+static void judge_release(struct host *host, uint32_t item, const struct record *now)
+{
+    struct command *command = &host->command;
+    bool replaced_dead = command->took[item].replaced == REPLACED_DEAD_HOLDER;
+
+    command->took[item].hidden |= replaced_dead && command->took[item].given_back_token == 0;
+    require(host,
+            !replaced_dead || is_given_back(now) || command->kind != COMMAND_RUN ||
+                command->has_worked,
+            11, "a take-over that is given back hides a holder's death from the next holder");
+    require(host, !is_given_back(now) || (command->took[item].may_report && !command->has_worked),
+            11, "a release says that a holder has died");
+}
+
 void judge_event(struct fleet *fleet, const struct history_event *event)
 {
     struct judged_item *item = &fleet->items[event->item];
@@ -195,10 +218,7 @@ void judge_event(struct fleet *fleet, const struct history_event *event)
     }
     if (event->write == WRITE_RELEASE &&
         fleet->hosts[event->actor].command.number == event->acquisition) {
-        struct command *command = &fleet->hosts[event->actor].command;
-
-        command->took[event->item].hidden |=
-            command->took[event->item].replaced == REPLACED_DEAD_HOLDER;
+        judge_release(&fleet->hosts[event->actor], event->item, now);
     }
     if (event->write == WRITE_FORGET || now->runs.done_number > item->done_number) {
         item->done_number = now->runs.done_number;
@@ -310,6 +330,7 @@ void judge_answer(struct host *host, ddblock_status status)
 
     host_note(host, "is told %s", ddblock_status_name(status));
     assert(status != DDBLOCK_INVALID);
+    host->command.has_worked = status == DDBLOCK_OK && command->kind == COMMAND_RUN;
     require(host, status == DDBLOCK_OK || !command->must_succeed, 5,
             "a lock that nobody holds or wants is refused");
     if (command->options.hard_timeout_ms != DDBLOCK_FOREVER) {
@@ -332,7 +353,8 @@ void judge_answer(struct host *host, ddblock_status status)
 static void judge_lock(struct host *host, uint32_t number, ddblock_lock *lock)
 {
     struct command *command = &host->command;
-    bool told = ddblock_lock_origin(lock, NULL) == DDBLOCK_ORIGIN_TAKEN_OVER;
+    ddblock_info previous = {0};
+    bool told = ddblock_lock_origin(lock, &previous) == DDBLOCK_ORIGIN_TAKEN_OVER;
     bool must = false;
     bool may = false;
     int64_t slots = 0;
@@ -350,6 +372,11 @@ static void judge_lock(struct host *host, uint32_t number, ddblock_lock *lock)
                      is_held(&judged->record)),
                 2, "a program works under a slot that is not its own");
         command->took[item].reported |= told && token != 0;
+        require(host,
+                token == 0 || token != command->took[item].given_back_token + 1 ||
+                    command->options.exclusive || command->took[item].given_back_token == 0 ||
+                    previous.owner[0] == '\0',
+                11, "a run is told that a process has died which has only given the lock back");
         slots += token != 0;
         must = must || (token != 0 && replaced == REPLACED_DEAD_HOLDER);
         may = may || (token != 0 && replaced != REPLACED_NOBODY);
