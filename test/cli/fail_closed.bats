@@ -55,6 +55,20 @@ expect_free() {
     expect_free
 }
 
+@test "a job whose lock is broken is killed, and its other locks are released" {
+    start_ddblock --also other --shell "$LOCK" -- 'trap "" TERM; touch began; exec sleep infinity'
+    holder_pid=$pid
+    wait_until test -e began
+    ddblock break --yes "$LOCK"
+    expect_end 76 "$pid"
+    expect_free other
+}
+
+@test "a crash does not keep a lock that was broken" {
+    run -76 ddblock run --shell "$LOCK" -- '"$@"; kill -KILL $$' "$DDBLOCK" break "${PLACE[@]}" --yes "$LOCK"
+    [[ $output == *'"build" was lost'* && $output != *"was not released"* ]]
+}
+
 @test "--wait, --retries and --no-wait give up on a held lock, with the status of --conflict-exit-code" {
     acquire --owner alice "$LOCK"
     run -75 ddblock run --wait 200ms "$LOCK" -- true
