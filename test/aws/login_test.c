@@ -119,7 +119,7 @@ TEST(a_profile_without_a_login_leads_to_the_next_source)
 {
     struct credentials_case c;
 
-    begin(&c, "[default]\nlogin_session =\n[profile other]\n" LOGIN);
+    begin(&c, "[default]\n[profile other]\n" LOGIN);
     install_cli(&c, "true");
     serve_container(&c);
     case_expect_found(&c, "CONTAINER", KEY, TOKEN, FUTURE_MS,
