@@ -30,21 +30,31 @@ static const struct {
 /* The longest URL has an account, a region, and a domain of 29 characters. */
 enum { ENDPOINT_SIZE_MAX = 160 };
 
-/* The AWS CLI refuses this too (_get_services_config in botocore/configprovider.py). */
+/* The AWS CLI refuses a missing section too (_get_services_config in botocore/configprovider.py).
+ */
 static ddblock_status check_services(const struct lookup *lookup, ddblock_error *error)
 {
     const char *name = aws_config_setting(lookup->config, lookup->profile, "services");
     char near_miss[AWS_NEAR_MISS_SIZE];
     char escaped[96];
 
-    if (name == NULL || aws_config_has_section(lookup->config, "services", name)) {
+    if (name == NULL) {
+        return DDBLOCK_OK;
+    }
+    (void)text_escape(escaped, sizeof(escaped), bytes_from_string(name));
+    if (aws_config_section(lookup->config, "services", name, "endpoint_url") != NULL) {
+        return status_set(error, DDBLOCK_INVALID,
+                          "[services %s] has an endpoint_url that belongs to no service; indent it "
+                          "below a line such as \"dynamodb =\"",
+                          escaped);
+    }
+    if (aws_config_has_section(lookup->config, "services", name)) {
         return DDBLOCK_OK;
     }
     return status_set(error, DDBLOCK_INVALID,
                       "the profile names [services %s], which does not exist%s; add that section, "
                       "or remove the line",
-                      text_escape(escaped, sizeof(escaped), bytes_from_string(name)),
-                      aws_config_near_miss(lookup->config, "services", name, near_miss));
+                      escaped, aws_config_near_miss(lookup->config, "services", name, near_miss));
 }
 
 static ddblock_status find_configured(const struct lookup *lookup, enum endpoint_service service,

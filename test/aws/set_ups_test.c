@@ -170,7 +170,7 @@ TEST(unusable_credentials_do_not_yield_to_the_machines_role)
     check(set_ups, ARRAY_SIZE(set_ups));
 }
 
-TEST(a_services_section_must_exist_if_it_could_name_the_endpoint)
+TEST(a_services_section_must_be_usable_if_it_could_name_the_endpoint)
 {
     static const struct set_up set_ups[] = {
         {"a missing services section, and AWS_ENDPOINT_URL", DEFAULT "services = gone\n" KEYS,
@@ -184,6 +184,9 @@ TEST(a_services_section_must_exist_if_it_could_name_the_endpoint)
          .refusal = "but [services Local] is in the config file"},
         {"a secret below the section's name", DEFAULT "services = s\n  " KEY "\n",
          .refusal = "names [services s\\x0A...]"},
+        {"an endpoint that has lost its indentation",
+         DEFAULT "services = s\n" KEYS "[services s]\ndynamodb =\nendpoint_url = " ENDPOINT "\n",
+         .refusal = "[services s] has an endpoint_url that belongs to no service; indent it"},
         {"services for S3 only",
          DEFAULT "services = s\n" KEYS "[services s]\ns3 =\n  endpoint_url = " ENDPOINT "\n",
          .key = "BASE"},
