@@ -251,6 +251,16 @@ CASE(a_try_behind_a_call_without_a_reply_reports_the_outage)
     (void)ddblock_release_within(first, 0, NULL);
 }
 
+CASE(a_single_failure_of_the_call_ahead_is_not_passed_on)
+{
+    ddblock_lock *first = call_with(within(DDBLOCK_FOREVER, DDBLOCK_FOREVER));
+
+    fail_oldest(DDBLOCK_UNAVAILABLE, "a glitch");
+    turn(f);
+    (void)expect_result(try_once(), answers_slowly, DDBLOCK_NOT_ACQUIRED, NULL);
+    assert_int_equal(release(f, first), DDBLOCK_OK);
+}
+
 CASE(a_holder_that_was_seen_before_an_outage_does_not_make_later_calls_busy)
 {
     static const struct {

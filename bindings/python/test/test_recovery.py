@@ -100,18 +100,6 @@ def test_a_call_behind_an_outage_gets_its_error(table: str, proxy: Proxy) -> Non
         first.result(PATIENCE).release()
 
 
-def test_a_single_failure_is_not_passed_on(table: str, proxy: Proxy) -> None:
-    with ThreadPoolExecutor() as pool, ddblock.dynamodb(table, endpoint=proxy.endpoint) as locks:
-        proxy.ask("on * 1 refuse 500")
-        proxy.ask("on * 2+ stall")
-        first = pool.submit(locks.lock("a").acquire)
-        eventually(lambda: int(proxy.ask("faults")) > 1)
-        with pytest.raises(ddblock.NotAcquired, match="sent; another call of this client was"):
-            locks.lock("a", timeout=0).acquire()
-        proxy.ask("clear")
-        first.result(PATIENCE).release()
-
-
 @pytest.mark.parametrize("form", ["group", "decorator", "async"])
 def test_finished_work_is_not_retryable(table: str, proxy: Proxy, form: str) -> None:
     def work() -> None:
