@@ -17,6 +17,7 @@ struct acquisition {
     /* Set when the release starts: */
     bool releasing;
     bool was_held;
+    bool unused;                /* the wait has failed, so nothing has run under the lock */
     struct instant release_end; /* when to stop waiting for the answer */
 };
 

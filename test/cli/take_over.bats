@@ -29,12 +29,16 @@ kill_holder() {
 }
 
 # Two runs with --also take $LOCK over and give it back.
-check_given_back() {
+leave_given_back() {
     kill_holder
     LOCK="$LOCK next" start_holder --lease 1m
     for _ in 1 2; do
         run -75 with_wall_clock 10 ddblock run --no-wait --owner quitter --also "$LOCK next" "$LOCK" -- true
     done
+}
+
+check_given_back() {
+    leave_given_back
     run ddblock show "$LOCK"
     [[ $output == *released* && $output != *quitter* ]]
     ddblock raise --above 100 "$LOCK"
@@ -53,4 +57,13 @@ check_given_back() {
 @test "in a table, a takeover that is given back still tells the next run of the death" {
     use_dynamodb
     check_given_back
+}
+
+@test "a start that only records its skip leaves the death for the next run" {
+    use_file
+    ddblock run --slot 20990101 "$LOCK" -- true
+    leave_given_back
+    run with_wall_clock $((40 * 86400)) ddblock run --slot 3 "$LOCK" -- true
+    run -0 ddblock run "$LOCK" -- env
+    [[ $output == *DDBLOCK_FENCING_TOKEN=6* && $output == *DDBLOCK_TAKEN_OVER_FROM=unknown* ]]
 }
