@@ -230,7 +230,7 @@ static ddblock_status list_stale(struct list *list, ddblock_store *store, ddbloc
             unknown == 1 ? "its lease is" : "their leases are");
     }
     if (listing.closed_count > 0) {
-        say("--stale cannot judge %zu fail-closed %s, because such locks have no heartbeats; "
+        say("--stale cannot judge %zu fail-closed %s, because such locks have no lease; "
             "--held lists them",
             listing.closed_count, listing.closed_count == 1 ? "lock" : "locks");
     }

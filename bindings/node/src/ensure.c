@@ -74,6 +74,7 @@ napi_value ensure_start(napi_env env, napi_callback_info info)
     struct ensure *ensure = NULL;
     struct lock *lock = NULL;
     int64_t ms = 0;
+    int64_t left_ms;
 
     if (!addon_get(env, &addon) || !values_arguments(env, info, 2, arguments) ||
         !values_check(env, napi_get_value_int64(env, arguments[1], &ms))) {
@@ -85,7 +86,8 @@ napi_value ensure_start(napi_env env, napi_callback_info info)
     if (lock->handle == NULL || !lock->held) {
         return outcome(env, DDBLOCK_LOST, "the lock is not held");
     }
-    if (ddblock_lock_remaining_ms(lock->handle) >= (ms > 1 ? ms : 1)) {
+    left_ms = ddblock_lock_remaining_ms(lock->handle);
+    if (left_ms >= (ms > 1 ? ms : 1) && left_ms != INT64_MAX) { /* A fail-closed lock is read. */
         return outcome(env, DDBLOCK_OK, "");
     }
     ensure = calloc(1, sizeof(*ensure));

@@ -217,3 +217,17 @@ def test_no_interruption_of_a_failing_blocks_exit_releases_the_lock(
         assert held_names(store) == names, BROKEN_PROMISE
     assert turn > 5
     eventually(lambda: warned_names(caplog.messages) == names)
+
+
+def test_a_lost_lock_is_not_kept(caplog: pytest.LogCaptureFixture) -> None:
+    def work(store: ddblock.Store) -> None:
+        with store.lock("m") as held:
+            held.keep_on_failure()
+            held.ensure(1)
+            store.break_lock(store.show("m"))
+            held.ensure(1)
+
+    store = ddblock.memory(fail_closed=True, heartbeat=0)
+    with store, pytest.raises(ddblock.LockLost, match="deleted"):
+        work(store)
+    assert not any(KEPT in line for line in caplog.messages)

@@ -20,6 +20,12 @@ function isConflict(error)
     return (error.code ?? error.name) === "TransactionConflictException" && httpStatusOf(error) === 400;
 }
 
+/* True if a policy denies the request, as opposed to credentials that have expired. */
+function isForbidden(error)
+{
+    return String(error.code ?? error.name).startsWith("AccessDenied");
+}
+
 function isRefused(error)
 {
     return (error.code ?? error.name) === "ConditionalCheckFailedException"; /* SDK 2 sets code, SDK 3 name. */
@@ -35,4 +41,4 @@ function isInDoubt(error)
         status >= 500 || error.$metadata?.attempts > 1;
 }
 
-module.exports = { isConflict, isInDoubt, isRefused };
+module.exports = { isConflict, isForbidden, isInDoubt, isRefused };

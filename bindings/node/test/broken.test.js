@@ -1,0 +1,114 @@
+/* broken.test.js - how the holder of a fail-closed lock notices that somebody has broken it. */
+"use strict";
+
+const assert = require("assert");
+const { once } = require("events");
+const test = require("node:test");
+
+const support = require("./support.js");
+const { testEachWay } = require("./twins.js");
+const { FailClosed, memoryStore } = require(support.PACKAGE);
+
+const LOST = { code: "LockLost" };
+const warnings = [];
+
+process.on("warning", ({ message }) => warnings.push(message));
+
+/** Returns a client whose "dynamodb" is a table in a Map. Its get may be replaced.
+ * @param {Map<string, object>} items */
+function mockClient(items)
+{
+    const dynamodb = {
+        reads: 0,
+        get({ Key }, done)
+        {
+            this.reads++;
+            done(undefined, { Item: items.get(Key.id) });
+        },
+        put: ({ Item }, done) => done(void items.set(Item.id, Item)),
+        delete: ({ Key }, done) => done(items.delete(Key.id) ? undefined : { code: "ConditionalCheckFailedException" })
+    };
+
+    return { dynamodb, client: new FailClosed({ dynamodb, lockTable: "locks", partitionKey: "id", acquirePeriodMs: 1 }) };
+}
+
+testEachWay("ensure reads the lock, and rejects once it has another holder", async (way, t) =>
+{
+    const front = await way.front(t);
+    const lock = await way.failClosed({ dynamodb: front.dynamodb }).acquireLock("a");
+
+    await lock.ensure(1000);
+    assert.deepStrictEqual(front.sent, ["PutItem", "GetItem"]);
+    await way.remove("a");
+    const next = await way.failClosed({ owner: "next" }).acquireLock("a");
+    const lost = once(lock, "lost");
+
+    await assert.rejects(lock.ensure(1000), LOST);
+    assert.strictEqual((await lost)[0].message, "the lock was taken by next");
+    assert.strictEqual(lock.held, false);
+    await assert.rejects(lock.release(), { code: "FailedToReleaseLock" });
+    await next.release();
+});
+
+testEachWay("a denied read ends the reads, with a warning", async (way, t) =>
+{
+    const front = await way.front(t);
+    const lock = await way.failClosed({ dynamodb: front.dynamodb }).acquireLock("a");
+    let reads = 0;
+
+    front.denies = operation => operation === "GetItem" && ++reads > 0;
+    await lock.ensure(1000);
+    await lock.ensure(1000);
+    assert.strictEqual(reads, 1);
+    await lock.release();
+    await support.eventually(() => warnings.some(text => /will not notice if its fail-closed lock is broken/.test(text)));
+});
+
+test("through the program's own client, a failed read changes nothing, and backs off", async () =>
+{
+    const { client, dynamodb } = mockClient(new Map());
+    const lock = await client.acquireLock("a");
+
+    dynamodb.get = (_, done) => done(new Error(`failure ${++dynamodb.reads}`));
+    await lock.ensure(1000);
+    await lock.ensure(1000);
+    assert.deepStrictEqual([dynamodb.reads, lock.held], [1, true]);
+    await lock.release();
+});
+
+test("through the program's own client, a read that hangs does not delay the release", async () =>
+{
+    const { client, dynamodb } = mockClient(new Map());
+    const lock = await client.acquireLock("a");
+    let answer;
+
+    dynamodb.get = (_, done) => { answer = done; };
+    const ensured = assert.rejects(lock.ensure(1000), LOST);
+
+    lock.on("lost", () => assert.fail("the release has deleted the item"));
+    await lock.release();
+    await ensured;
+    answer(undefined, {});
+});
+
+/* One case covers both implementations and both calls, because it has to wait for a real period. */
+test("withLock reads its lock in the background, and acquireLock does not", async () =>
+{
+    const items = new Map();
+    const mock = mockClient(items);
+    const library = new FailClosed({ store: memoryStore(), acquirePeriodMs: 1 });
+    const abandoned = await Promise.all([mock.client, library].map(client => client.acquireLock("abandoned")));
+    const alive = setInterval(() => {}, 1000);
+    const breakAndWait = (client, breakLock) => assert.rejects(client.withLock("a", async ({ signal }) =>
+    {
+        await breakLock();
+        await once(signal, "abort");
+    }), { ...LOST, message: "the item of the lock was deleted" });
+
+    await library.breakLock("abandoned", await library.showLock("abandoned"));
+    await Promise.all([
+        breakAndWait(mock.client, () => items.clear()),
+        breakAndWait(library, async () => library.breakLock("a", await library.showLock("a")))
+    ]).finally(() => clearInterval(alive));
+    assert.deepStrictEqual([mock.dynamodb.reads, ...abandoned.map(lock => lock.held)], [1, true, true]);
+});
