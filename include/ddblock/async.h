@@ -68,6 +68,12 @@ DDBLOCK_API void ddblock_release_unused_start(ddblock_lock *lock);
  * the outcomes. The caller must still free each handle with ddblock_release, which returns the
  * outcome again and may take longer than this timeout, or with ddblock_release_within.
  *
+ * The call also covers locks that have no handle any more: it waits for those that are being
+ * released in the background, and fails for those that may still be held after a failed release or
+ * acquisition. Such a fail-open lock counts for one lease, and a fail-closed one until the store
+ * has deleted it, even if somebody has broken it meanwhile. A lock that the program has kept,
+ * exported or left to expire does not count.
+ *
  * Returns DDBLOCK_OK if all were released; DDBLOCK_FORKED; otherwise the worst outcome. The worst
  * is DDBLOCK_PENDING (a release has not completed by the timeout), then DDBLOCK_IN_DOUBT or a
  * refusal, then DDBLOCK_LOST. The message says how many locks were not released, and gives the
@@ -130,8 +136,8 @@ DDBLOCK_API ddblock_lock *ddblock_group_current(const ddblock_group *group, size
  * over from a dead holder.
  *
  * If the group has a hard timeout and did not get all its locks, the wait for the releases ends at
- * that timeout, and they continue in the background. Only the log then reports a fail-closed lock
- * whose release fails. To get the results of the releases, pass ret_locks. */
+ * that timeout, and they continue in the background. The log reports a fail-closed lock whose
+ * release fails. For the results, pass ret_locks, or call ddblock_client_release_all. */
 DDBLOCK_API void ddblock_group_close(ddblock_group *group, ddblock_lock **ret_locks);
 
 /* ------------------------------------------------------------------ events

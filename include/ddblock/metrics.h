@@ -100,7 +100,8 @@ typedef struct ddblock_metrics {
     uint64_t acquisitions_done; /* acquisitions that ended with DDBLOCK_DONE */
     /* The fail-closed locks that the store is still deleting, because an unanswered request may
      * have left them behind, and the acquisitions that are still cleaning up after their hard
-     * timeout. Closing the store ends that. The text format omits this value. */
+     * timeout. Closing the store ends that, after one last delete. The text format omits this
+     * value. */
     uint64_t locks_sweeping;
 } ddblock_metrics;
 

@@ -190,7 +190,8 @@ DDBLOCK_API ddblock_status ddblock_store_open_memory(ddblock_store **ret_store,
  * last of those calls waits up to five seconds for locks that are still being released (but see
  * ddblock_release_within), and for a credentials function that is running. Meanwhile it retries
  * releases that fail, and at the end it logs a warning with the number of locks that it could not
- * release. */
+ * release. If an unanswered request may still acquire a fail-closed lock, it sends one last delete,
+ * waits up to a second for the reply, and logs a warning that names the lock. */
 DDBLOCK_API void ddblock_store_close(ddblock_store *store);
 
 #ifdef __cplusplus

@@ -78,18 +78,21 @@ static bool has_finished(const struct machine *machine)
     return state_is_sweeping(machine->state) || machine->state == STATE_ENDED;
 }
 
+bool machine_is_undoing(const struct machine *machine)
+{
+    return machine->acquire.reported_early && !has_finished(machine);
+}
+
 bool machine_is_cleaning_up(const struct machine *machine)
 {
-    return state_is_sweeping(machine->state) ||
-           (machine->acquire.reported_early && machine->state != STATE_ENDED);
+    return state_is_sweeping(machine->state) || machine_is_undoing(machine);
 }
 
 bool machine_may_stay_held(const struct machine *machine)
 {
-    bool is_undoing = machine->acquire.reported_early && !has_finished(machine);
-
-    return machine->release.may_stay_held ||
-           (machine->config.kind == DDBLOCK_FAIL_CLOSED && is_undoing && machine->mine.count > 0);
+    return machine->config.kind == DDBLOCK_FAIL_CLOSED &&
+           (machine->release.may_stay_held ||
+            (machine_is_undoing(machine) && machine->mine.count > 0));
 }
 
 /* Decides the result of an acquisition that has none at its hard timeout, and starts to undo it. */

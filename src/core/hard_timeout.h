@@ -35,6 +35,9 @@ static inline bool hard_timeout_is_set(const struct hard_timeout *hard_timeout)
     return !instant_is_never(hard_timeout->end);
 }
 
+/* True while an acquisition that has failed at its hard timeout releases what it has written. */
+bool machine_is_undoing(const struct machine *machine);
+
 /* True if the program has its result, and the machine is still undoing the acquisition or sweeping
  * for a write that got no reply. */
 bool machine_is_cleaning_up(const struct machine *machine);

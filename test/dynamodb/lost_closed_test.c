@@ -2,6 +2,7 @@
  * ever. */
 #include <time.h>
 
+#include "base/clock.h"
 #include "dynamodb/life.h"
 
 /* How often the table is read, ten times a second, until a ghost must be gone. */
@@ -174,5 +175,60 @@ TEST_ON_BOTH_EMULATORS(a_closed_lock_whose_read_is_denied_stays_held_and_is_not_
     assert_int_equal(life.error.status, DDBLOCK_DENIED);
     release(&life);
     expect_faults(&life, 1);
+    life_close(&life);
+}
+
+TEST_ON_BOTH_EMULATORS(a_group_that_cannot_release_a_closed_lock_names_it_and_is_not_busy)
+{
+    ddblock_id ids[] = {*lock_id(), ddblock_id_string("first")};
+    ddblock_acquire_options options;
+    ddblock_lock *locks[2];
+    struct life life;
+
+    life_open(&life, *state, DDBLOCK_FAIL_CLOSED, 0);
+    acquire(&life);
+    tell(&life, "on DeleteItem 1 refuse denied");
+    ddblock_acquire_options_init(&options);
+    options.wait_ms = 0;
+    expect_status(ddblock_acquire_all(life.client, ids, 2, &options, locks, &life.error),
+                  DDBLOCK_IN_DOUBT, &life.error);
+    assert_contains(life.error.message,
+                    "fail-closed lock \"first\", whose release is not confirmed");
+    release(&life);
+    life_close(&life);
+}
+
+TEST_ON_BOTH_EMULATORS(the_timeout_of_release_all_covers_a_release_in_the_background)
+{
+    struct life life;
+    struct instant closing;
+
+    life_open(&life, *state, DDBLOCK_FAIL_CLOSED, 0);
+    acquire(&life);
+    tell(&life, "on DeleteItem 1+ stall");
+    assert_int_equal(ddblock_release_within(life.lock, 0, NULL), DDBLOCK_PENDING);
+    life.lock = NULL;
+    expect_status(ddblock_client_release_all(life.client, 100, &life.error), DDBLOCK_PENDING,
+                  &life.error);
+    closing = clock_now();
+    life_close(&life);
+    assert_true(duration_to_ms(instant_until(closing, clock_now())) < 4900);
+}
+
+TEST_ON_BOTH_EMULATORS(release_all_reports_the_loss_that_a_release_in_the_background_finds)
+{
+    struct life life;
+    ddblock_info info;
+
+    life_open(&life, *state, DDBLOCK_FAIL_CLOSED, 0);
+    acquire(&life);
+    info = table_show(&life.table, "lock");
+    assert_int_equal(ddblock_break(life.table.direct, lock_id(), &info, NULL), DDBLOCK_OK);
+    tell(&life, "on DeleteItem 1 delay 1000");
+    assert_int_equal(ddblock_release_within(life.lock, 0, NULL), DDBLOCK_PENDING);
+    life.lock = NULL;
+    expect_status(ddblock_client_release_all(life.client, 60000, &life.error), DDBLOCK_LOST,
+                  &life.error);
+    expect_status(ddblock_client_release_all(life.client, 0, &life.error), DDBLOCK_OK, &life.error);
     life_close(&life);
 }

@@ -143,6 +143,7 @@ void line_add_event(struct line *line, const struct event *event)
         [EVENT_CANCEL] = "cancel",   [EVENT_RELEASE] = "release", [EVENT_EXPORT] = "export",
         [EVENT_POLL] = "poll",       [EVENT_TICK] = "tick",       [EVENT_REPLY] = "",
         [EVENT_DATA] = "new data",   [EVENT_SUCCEED] = "succeed", [EVENT_VERIFIED] = "verified",
+        [EVENT_SWEEP] = "sweep",
     };
 
     line_add(line, "%s", names[event->kind]);

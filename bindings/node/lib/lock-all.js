@@ -10,6 +10,8 @@ const { errorOf, withText } = require("./errors.js");
 const { compareIds } = require("./order.js");
 const { nextEvent } = require("./real-time.js");
 
+/** @typedef {import("./acquisition.js").Acquisition} Acquisition */
+
 /* This is DDBLOCK_GROUP_MAX of the C library. */
 const GROUP_MAX = 50;
 
@@ -50,14 +52,20 @@ function disposerOf(locks, acquisitionOf)
     };
 }
 
-/** Returns what the error of a group with a hard timeout must add about the locks that it could not release in time.
- * @param {import("./acquisition.js").Acquisition[]} acquisitions */
-function noteOn(acquisitions)
+/** Returns the error of a group, which names the fail-closed locks that it could not release. If such a release has failed,
+ * the error is replaced, because a program would take a busy lock to mean that it may simply try again.
+ * @param {any} error @param {Acquisition[]} acquisitions @param {Set<Acquisition>} ended those whose release is over */
+function withUnreleased(error, acquisitions, ended)
 {
-    const ids = acquisitions.filter(each => each.mayStayHeld).map(each => inspect(each.id, { breakLength: Infinity }));
+    const unreleased = acquisitions.filter(each => each.mayStayHeld);
+    const note = " (the call may have acquired fail-closed locks whose release is not confirmed, so they may stay held until " +
+        `they are broken: ${unreleased.map(each => inspect(each.id, { breakLength: Infinity })).join(", ")})`;
 
-    return ids.length === 0 ? "" : " (the call may have acquired fail-closed locks whose release is not confirmed, so they may " +
-        `stay held until they are broken: ${ids.join(", ")})`;
+    if (unreleased.some(each => ended.has(each)))
+    {
+        return Object.assign(errorOf("IN_DOUBT", error.message + note), { cause: error });
+    }
+    return unreleased.length === 0 ? error : withText(error, note);
 }
 
 /* acquire(id, options, { next, deadline }) acquires one lock, and next has the keys of the locks that follow it. keyOf(id)
@@ -101,8 +109,10 @@ async function acquireAll(ids, { signal, waitMs, ...options }, { acquire, acquis
     catch (error)
     {
         locks.forEach(lock => { acquisitionOf(lock).impl.isUnused = true; });
-        await waitWithin(deadline, Promise.all(locks.map(releaseAfterError)));
-        throw deadline === undefined || error === signal?.reason ? error : withText(error, noteOn(locks.map(acquisitionOf)));
+        const ended = new Set();
+
+        await waitWithin(deadline, Promise.all(locks.map(lock => releaseAfterError(lock).then(() => ended.add(acquisitionOf(lock))))));
+        throw error === signal?.reason ? error : withUnreleased(error, locks.map(acquisitionOf), ended);
     }
     finally
     {

@@ -5,7 +5,7 @@ const assert = require("assert");
 const test = require("node:test");
 
 const support = require("./support.js");
-const { acquire, release, testBesideOriginal, testEachWay, using } = require("./twins.js");
+const { acquire, inEachWay, release, testBesideOriginal, testEachWay, using } = require("./twins.js");
 
 const DENIED = "AccessDeniedException";
 const always = () => true;
@@ -150,7 +150,7 @@ testEachWay("withLock after an exception and a group's roll-back call release(),
     await way.failClosed().acquireLock("c");
     front.denies = deletes;
     await assert.rejects(client.withLock("a", () => Promise.reject(new Error("the work failed"))), /the work failed/);
-    await assert.rejects(client.acquireLocks(["b", "c"], { waitMs: 0 }), { code: "FailedToAcquireLock" });
+    await assert.rejects(client.acquireLocks(["b", "c"], { waitMs: 0 }), { status: "IN_DOUBT" });
     assert.deepStrictEqual([wrapped, warnedOf(way)], [["a", "b"], ["a", "b"]]);
 });
 
@@ -256,7 +256,8 @@ const IMPLICIT = {
     {
         await way.failClosed().acquireLock("b");
         deny();
-        await assert.rejects(client.acquireLocks(["a", "b"], { waitMs: 0 }), { code: "FailedToAcquireLock" });
+        await assert.rejects(client.acquireLocks(["a", "b"], { waitMs: 0 }),
+            { status: "IN_DOUBT", retryable: false, message: /until they are broken: 'a'\)$/ });
         return ["a"];
     },
     async "the end of a group, which throws only one error"(way, client, deny)
@@ -363,3 +364,22 @@ test("an exit does not warn of a release that the addon completes, but a worker'
 });
 
 support.mustEnd();
+
+test("with the addon, an exit warns if a write without a reply may still acquire a fail-closed lock", async t =>
+{
+    const [play] = Object.values(inEachWay("", async way =>
+    {
+        const front = await way.front(t);
+
+        front.dropsReply = () => front.sent.length === 1;
+        const { out } = await way.run(`
+            const client = new ddblock.FailClosed({ ...table, dynamodb: connect("${front.endpoint}"), acquirePeriodMs: 1 });
+
+            await client.withLock("a", () => {});`);
+
+        assert.match(out, /DdblockWarning: .*without a reply may still acquire a fail-closed lock.*ddblock break/);
+        assert(front.sent.filter(deletes).length >= 2, front.sent.join());
+    }));
+
+    await play(t);
+});

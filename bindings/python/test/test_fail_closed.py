@@ -147,8 +147,10 @@ def test_a_group_that_gives_up_logs_its_failed_release_before_it_returns(
         logging.getLogger("ddblock").addFilter(lambda _: time.sleep(0.1) or True)
         locks.lock("busy").acquire()
         group = locks.lock_all(["a", "busy"])
-        assert {call} is None
-        os._exit(0)  # as a child of multiprocessing does
+        try:
+            {call}
+        except ddblock.Error:
+            os._exit(0)  # as a child of multiprocessing does
     """
     (warning,) = python(source, refusing).communicate(timeout=PATIENCE)[1].splitlines()
     assert warning.startswith(f"a: release failed, {MAY_STAY_HELD}")
@@ -374,3 +376,13 @@ def test_an_ignored_option_must_still_be_a_duration() -> None:
         ddblock.memory(fail_closed=True, lease=-1)
     with pytest.raises(TypeError, match="retry_period: must be seconds"):
         ddblock.memory(retry_period="1s")
+
+
+def test_a_group_that_cannot_release_a_lock_names_it_and_is_not_busy(
+    serve: Callable[..., Front], table: str, closed_table: Store
+) -> None:
+    url = serve(refuse_releases).url
+    with ddblock.dynamodb(table, endpoint=url, fail_closed=True) as store, closed_table.lock("b"):
+        with pytest.raises(ddblock.Error, match=r"is not confirmed \('a'\)") as raised:
+            store.lock_all(["a", "b"], timeout=0).try_acquire()
+        assert (raised.value.status, raised.value.retryable) == ("IN_DOUBT", False)

@@ -20,9 +20,10 @@ int group_fd(struct ddblock_group *group);
 struct ddblock_lock *group_current(const struct ddblock_group *group, size_t *ret_index);
 void group_close(struct ddblock_group *group, struct ddblock_lock *ret_locks[]);
 
-/* Closes a group whose acquisition has failed at the lock `id`, and completes the error's message.
- * Returns status. */
-ddblock_status group_fail(struct ddblock_group *group, const ddblock_id *id, ddblock_status status,
+/* Closes a group whose acquisition has failed, and completes the error's message. `ids` are those
+ * that it was started with. Returns status, or DDBLOCK_IN_DOUBT if the release of a fail-closed
+ * lock has failed. */
+ddblock_status group_fail(struct ddblock_group *group, const ddblock_id *ids, ddblock_status status,
                           ddblock_error *error);
 
 /* Call this when a lock of the group has changed. It wakes the program, and starts the next lock if

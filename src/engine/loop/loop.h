@@ -59,6 +59,9 @@ bool loop_post(struct loop *loop, struct task *task, enum event_kind kind);
 /* Makes all waiters poll at once, because a holder may have released or died. */
 void loop_poll_waiters(struct loop *loop);
 
+/* Makes each task that waits for its next sweep send it now, because the store is closing. */
+void loop_sweep_now(struct loop *loop);
+
 /* Makes all holders renew and all waiters poll at once, because the store has gone. */
 void loop_renew_and_poll_all(struct loop *loop);
 

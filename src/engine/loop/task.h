@@ -57,6 +57,7 @@ struct task {
     struct instant hard_timeout_at; /* never if it has none; needed only with a scope */
     uint8_t limit;                  /* how many of the lock's slots the task may choose from */
 
+    bool sweeping;       /* it only deletes what a write without a reply may leave */
     uint32_t retry_cost; /* what its last failure took from the retry quota */
     struct heap_entry timer;
     struct request *request; /* queued or pending; NULL if there is none, or no memory */

@@ -1,0 +1,50 @@
+/* priority.h - the order in which a loop submits the requests that wait for its backend. */
+#ifndef ENGINE_LOOP_PRIORITY_H
+#define ENGINE_LOOP_PRIORITY_H
+
+#include "engine/loop/loop.h"
+
+/* How many renewals may go before a release. Without a bound, a backend that is saturated with
+ * heartbeats would never send a release, and a fail-closed lock does not expire. */
+enum { OVERTAKEN_MAX = 15 };
+
+static inline enum queue queue_for(const struct request *request)
+{
+    if (request->kind == REQUEST_RELEASE || request->kind == REQUEST_RELEASE_CLOSED) {
+        return QUEUE_RELEASES;
+    }
+    if (request->verifies) {
+        return QUEUE_VERIFICATIONS;
+    }
+    return request->urgent ? QUEUE_RENEWALS : QUEUE_OTHERS;
+}
+
+/* Verifications go last, and get only half of the backend's capacity. If they hang, a release then
+ * still finds a connection. */
+static inline struct task *take_unhurried(struct loop *loop)
+{
+    bool may_verify =
+        loop->queues[QUEUE_OTHERS].first == NULL && 2 * loop->verifying < loop->backend->capacity;
+
+    return task_queue_take(&loop->queues[may_verify ? QUEUE_VERIFICATIONS : QUEUE_OTHERS]);
+}
+
+/* Takes the next task to submit. Renewals go first, then releases, because a late renewal loses a
+ * lock, while a late release only delays waiters. */
+static inline struct task *take_next(struct loop *loop)
+{
+    struct task_queue *renewals = &loop->queues[QUEUE_RENEWALS];
+    struct task_queue *releases = &loop->queues[QUEUE_RELEASES];
+
+    if (releases->first == NULL) {
+        return renewals->first != NULL ? task_queue_take(renewals) : take_unhurried(loop);
+    }
+    if (renewals->first != NULL && loop->overtaken < OVERTAKEN_MAX) {
+        loop->overtaken++;
+        return task_queue_take(renewals);
+    }
+    loop->overtaken = 0;
+    return task_queue_take(releases);
+}
+
+#endif
