@@ -61,7 +61,7 @@ static bool parse_ini(void)
         assert_null(ini);
         return false;
     }
-    assert_string_equal(ini_get(ini, section, "k", NULL), "v\nw");
+    assert_string_equal(ini_get(ini, section, "k", NULL), "v" INI_MORE_LINES);
     assert_int_equal(strlen(ini_get(ini, section, "l", "m")), 600);
     ini_destroy(ini);
     return true;
