@@ -305,10 +305,8 @@ const char *aws_config_endpoint(const struct aws_config *config, const char *pro
 {
     const char *services = aws_config_setting(config, profile, "services");
     char section[SECTION_SIZE_MAX];
-    const char *url = NULL;
 
-    if (services != NULL && section_name(section, "services", services)) {
-        url = unless_empty(ini_get(config->config, section, service, "endpoint_url"));
-    }
-    return url != NULL ? url : aws_config_setting(config, profile, "endpoint_url");
+    return services != NULL && section_name(section, "services", services)
+               ? unless_empty(ini_get(config->config, section, service, "endpoint_url"))
+               : NULL;
 }

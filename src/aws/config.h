@@ -51,8 +51,8 @@ const char *aws_config_line(const struct aws_config *config, const char *profile
 const char *aws_config_section(const struct aws_config *config, const char *kind, const char *name,
                                const char *key);
 
-/* Returns a profile's endpoint_url for a service such as "sts": the one in the profile's [services]
- * section, or else the profile's own. Returns NULL if there is none. */
+/* Returns the endpoint_url of a service such as "sts" in a profile's [services] section, or NULL if
+ * there is none. */
 const char *aws_config_endpoint(const struct aws_config *config, const char *profile,
                                 const char *service);
 

@@ -82,6 +82,9 @@ static ddblock_status find_configured(const struct lookup *lookup, enum endpoint
         found = (struct found){
             aws_config_endpoint(lookup->config, lookup->profile, services[service].name),
             "endpoint_url of the profile"};
+    }
+    if (found.value == NULL && !ignore) {
+        found.value = aws_config_setting(lookup->config, lookup->profile, "endpoint_url");
         status = check_services(lookup, error);
     }
     if (status == DDBLOCK_OK) {

@@ -187,6 +187,10 @@ TEST(a_services_section_must_be_usable_if_it_could_name_the_endpoint)
         {"an endpoint that has lost its indentation",
          DEFAULT "services = s\n" KEYS "[services s]\ndynamodb =\nendpoint_url = " ENDPOINT "\n",
          .refusal = "[services s] has an endpoint_url that belongs to no service; indent it"},
+        {"the same for S3, beside DynamoDB's endpoint",
+         DEFAULT "services = s\n" KEYS "[services s]\ndynamodb =\n  endpoint_url = " ENDPOINT
+                 "\ns3 =\nendpoint_url = " ENDPOINT "\n",
+         .key = "BASE"},
         {"services for S3 only",
          DEFAULT "services = s\n" KEYS "[services s]\ns3 =\n  endpoint_url = " ENDPOINT "\n",
          .key = "BASE"},

@@ -156,7 +156,7 @@ TEST(profiles_and_sections)
     assert_false(aws_config_has_profile(config, "w"));
     assert_string_equal(aws_config_section(config, "sso-session", "x", "a"), "session");
     assert_string_equal(aws_config_endpoint(config, "x", "sts"), "http://sts");
-    assert_string_equal(aws_config_endpoint(config, "x", "sso"), "http://own");
+    assert_null(aws_config_endpoint(config, "x", "sso"));
     assert_null(aws_config_endpoint(config, "default", "sts"));
     assert_false(aws_config_has_profile(config, long_name));
     assert_null(aws_config_setting(config, long_name, "a"));
