@@ -27,6 +27,7 @@ static const char *promise_text(int promise)
         "promise 14, a wait looks at the lock, is broken",
         "promise 15, the guid is the stored one, is broken",
         "promise 16, the hard timeout holds, is broken",
+        "promise 17, a break is noticed, is broken",
     };
 
     return texts[promise];

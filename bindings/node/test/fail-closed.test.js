@@ -104,7 +104,7 @@ testEachWay("the members of a held lock", async (way, t) =>
         assert.throws(() => lock.setData("address"), INVALID);
         assert.match(client.metrics, /^ddblock_locks_held 1$/m);
     }
-    assert.deepStrictEqual(front.sent, ["PutItem"]);
+    assert.deepStrictEqual(front.sent, ["PutItem", "GetItem"]);
     await lock.releaseDone();
     await assert.rejects(lock.ensure(1), { code: "LockLost", id: "a" });
     assert.deepStrictEqual([lock.held, lock.remainingMs, await way.item("a")], [false, 0, undefined]);

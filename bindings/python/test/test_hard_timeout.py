@@ -219,7 +219,7 @@ def test_a_group_waits_for_the_log_only_until_its_hard_timeout(
 
     monkeypatch.setattr("ddblock._log._HANDLER_TIMEOUT", PATIENCE)
     with ddblock.dynamodb(table, endpoint=serve(refuse_a).url, fail_closed=True) as store:
-        with store.lock("m"), fails_on_time("NOT_ACQUIRED") as raised:
+        with store.lock("m"), fails_on_time("IN_DOUBT") as raised:
             hold(store, must_not_run, timeout=0, hard_timeout=2)
         hung_handler.check_still_hangs()
     assert raised.match(r"not confirmed \('a'\)")
