@@ -104,6 +104,20 @@ with second.lock("job"):
     except ddblock.Error:
         print("holder:", second.show("job").owner)`;
 
+/* Returns the log of a job under a fail-closed lock whose heartbeat gets this reply. The job must not be disturbed. */
+async function readFails(table, reply)
+{
+    const holder = await table.hold("--fail-closed");
+
+    table.refusal = ({ ConsistentRead }) => ConsistentRead ? reply : undefined;
+    await once(holder.stderr, "data");
+    holder.stdin.end();
+    const { status, output } = await holder.ended;
+
+    assert.strictEqual(status, 0);
+    return output;
+}
+
 /* Each returns what was printed. Its key is a part of the message. */
 const TROUBLES = {
     async "cannot reach"(table)
@@ -348,6 +362,15 @@ const TROUBLES = {
         await table.runs("--fail-closed --no-wait");
         return output;
     },
+    "may still acquire"(table)
+    {
+        const replies = [{ status: 500, body: "{}" }];
+
+        table.refusal = ({ Item }) => Item && replies.shift();
+        return table.says("run --fail-closed job -- true");
+    },
+    "cannot check whether": table => readFails(table, { status: 500, body: "{}" }),
+    "may not read the lock": table => readFails(table, errorReply("AccessDeniedException")),
     async "release not confirmed"(table)
     {
         let deletions = 0; /* The first one breaks the lock, and the second is the release. */
