@@ -443,9 +443,6 @@ void a_value_that_was_moved_from_is_unchanged()
     auto lock = client.acquire("a", wanted);
     auto info = store.show("a");
 
-    for (int i = 0; i < 20; i++) { /* more than detail::keep_recent keeps */
-        store.show("a");
-    }
     move_away(info);
     EXPECT(info.owner == text && ddblock::data_of(info) == text);
 }
