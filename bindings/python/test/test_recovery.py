@@ -46,6 +46,25 @@ def test_a_skip_warns_of_a_dead_holder(table: str, caplog: pytest.LogCaptureFixt
     assert "looks dead: set take_over_wait=" in skips[0].getMessage()
 
 
+def test_a_cancelled_call_does_not_hide_the_death(table: str) -> None:
+    async def cancel_too_late(locks: ddblock.Store) -> None:
+        task = asyncio.ensure_future(locks.lock("a").acquire_async())
+        await asyncio.sleep(0)
+        eventually(lambda: locks.show("a").token == 2)  # This blocks the event loop.
+        time.sleep(0.1)  # for the reply
+        task.cancel()
+        with pytest.raises(asyncio.CancelledError):
+            await task
+
+    with ddblock.dynamodb(table, lease=0.5, heartbeat=0) as dead, ddblock.dynamodb(table) as locks:
+        held = dead.lock("a").acquire()
+        asyncio.run(cancel_too_late(locks))
+        with locks.lock("a") as next_holder:
+            assert next_holder.token == held.token + 2
+            assert next_holder.taken_over_from is not None
+            assert next_holder.taken_over_from.owner == ""
+
+
 def test_polling_warns_once_of_a_dead_holder(table: str, caplog: pytest.LogCaptureFixture) -> None:
     short = 0.001  # too short for a takeover
     with ddblock.dynamodb(table, lease=1, heartbeat=0) as dead:
