@@ -738,6 +738,17 @@ proctype ours(byte c)
             (C.deadline == 0 || (C.deadline <= 2 * DRIFT && FAULTY)) ->
             lose(LOSS_LEASE_ENDED)
         }
+#if BREAKS && CLOSED
+        /* The heartbeat of a fail-closed lock, as one step: it writes nothing. */
+        :: d_step {
+            C.state == HELD && IS_CLOSED(c) ->
+            name_set(c);
+            if
+            :: item.kind != CLOSED_ITEM || !(r_mine & BIT(item.guid)) -> lose(LOSS_REFUSED)
+            :: else
+            fi
+        }
+#endif
         :: d_step {
             C.state == LOST && !C.under_way ->
             answer = TOLD_LOST;
