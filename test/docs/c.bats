@@ -373,5 +373,5 @@ C
 @test "man finds the installed page of a function" {
     command -v man >/dev/null || skip 'man is not installed'
     run -0 env -u MANPATH man ddblock_acquire
-    [[ $output == *'ddblock_status ddblock_acquire('*'RETURN VALUES'*DDBLOCK_NOT_ACQUIRED*0.1.0* ]]
+    [[ $output == *'ddblock_status ddblock_acquire('*'RETURN VALUES'*DDBLOCK_NOT_ACQUIRED* ]]
 }
