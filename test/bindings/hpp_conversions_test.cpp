@@ -92,6 +92,9 @@ void a_named_result_is_an_optional_lock()
     EXPECT(kind(store, "a") == DDBLOCK_ITEM_RELEASED && kind(store, "b") == DDBLOCK_ITEM_RELEASED);
     tried = std::nullopt;
     EXPECT(!tried && std::nullopt == tried && kind(store, "c") == DDBLOCK_ITEM_RELEASED);
+    tried = client.try_acquire("d");
+    tried = {};
+    EXPECT(!tried && kind(store, "d") == DDBLOCK_ITEM_RELEASED);
 }
 
 void a_reference_that_compiles_keeps_its_lock()
