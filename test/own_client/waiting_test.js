@@ -25,7 +25,7 @@ class Scenario
     /** @param {number} [leaseDurationMs] */
     constructor(leaseDurationMs = LEASE_MS)
     {
-        const dynamodb = {
+        const dynamodb = this.dynamodb = {
             get: ({ Key }, done) => done(null, { Item: this.items[Key.id] }),
             put: ({ Item }, done) => this.clock.setTimeout(() =>
             {
@@ -94,6 +94,38 @@ test("a try gets the lock after its client's background release", async () =>
 
     void (await scenario.tryOnce(10)).release();
     assert.strictEqual((await scenario.tryOnce(100)).fencingToken, 2);
+});
+
+test("a try is refused if others of its client keep getting the lock first", async () =>
+{
+    const scenario = new Scenario();
+    const { dynamodb } = scenario;
+    const { put } = dynamodb;
+    const first = await scenario.tryOnce(10);
+    let tries = 0;
+
+    /* Before each of the try's writes arrives, another call has taken the lock, and has begun to release it. */
+    dynamodb.put = (request, done) =>
+    {
+        if (request.Item.leaseDurationMs === 1)
+        {
+            put(request, done);
+            return;
+        }
+        const { put: overtaken } = dynamodb;
+
+        tries++;
+        dynamodb.put = put;
+        void scenario.client.acquireLock("a").then(other =>
+        {
+            dynamodb.put = overtaken;
+            void other.release();
+            done(Object.assign(new Error("refused"), { code: "ConditionalCheckFailedException" }));
+        });
+    };
+    void first.release();
+    assert.strictEqual((await scenario.tryOnce(100))?.status, "NOT_ACQUIRED");
+    assert.strictEqual(tries, 1);
 });
 
 test("a try behind a release without a reply reports the outage", async () =>

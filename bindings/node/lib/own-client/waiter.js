@@ -57,7 +57,7 @@ class Waiter
     #mayBeStuck = false; /* a failed request may have written this fail-closed lock */
     #isCancelled = false;
     #watch; /* only with waitMs or a deadline */
-    #ownWritesEndMs; /* see #refuse */
+    #hasAwaitedWrites = false; /* see #refuse */
     #lacksTimestamp = false; /* the holder may be dead without looking so, and its lease is longer than the wait */
 
     /* The rest is needed only with a deadline. */
@@ -417,25 +417,24 @@ class Waiter
         }
     }
 
-    /* Fails because the lock is busy. It first finds out whether another call's write was the reason. */
+    /* Fails because the lock is busy. It first finds out whether another call's write was the reason.
+     * Without a deadline it does so only once: whoever has the lock after that has acquired it during this call. */
     #refuse(cause)
     {
-        if (this.#watch === undefined || (this.#deadline === undefined && !this.#watch.hasSuspects))
+        if (this.#watch === undefined || (this.#deadline === undefined && (this.#hasAwaitedWrites || !this.#watch.hasSuspects)))
         {
             this.#fail(this.#busyError(cause));
             return;
         }
         this.#stopTimers();
-        this.#ownWritesEndMs ??= performance.now() + OWN_WRITES_MS_MAX;
-        const leftMs = () => this.#deadline?.waitMs ?? Math.max(0, this.#ownWritesEndMs - performance.now());
-
+        this.#hasAwaitedWrites = true;
         if (this.#deadline === undefined)
         {
             this.#endTimer = new Timer(() =>
             {
                 this.#isCancelled = true;
                 this.#fail(errorOf("UNAVAILABLE", NO_REPLY_AHEAD));
-            }, leftMs());
+            }, OWN_WRITES_MS_MAX);
         }
         void this.#watch.settle().then(mayBeFree => soon(() =>
         {
@@ -443,7 +442,7 @@ class Waiter
             {
                 return;
             }
-            if (mayBeFree && leftMs() > 0)
+            if (mayBeFree && (this.#deadline?.waitMs ?? Infinity) > 0)
             {
                 this.#stopTimers();
                 this.#watch?.sawFree();
