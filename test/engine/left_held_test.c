@@ -165,6 +165,27 @@ CASE(closing_waits_only_a_second_for_that_delete)
     assert_false(is_awaited(&f->engine));
 }
 
+CASE(closing_waits_only_for_what_is_left_of_the_timeout_of_release_all)
+{
+    (void)leave_write_unanswered();
+    assert_int_equal(ddblock_client_release_all(f->client, 300, NULL), DDBLOCK_OK);
+    (void)begin_to_stop(&f->engine);
+    pass(299, stalls);
+    assert_true(is_awaited(&f->engine));
+    pass(1, stalls);
+    assert_false(is_awaited(&f->engine));
+}
+
+CASE(that_timeout_does_not_count_if_it_is_zero_or_a_lock_was_acquired_since)
+{
+    assert_int_equal(ddblock_client_release_all(f->client, 1, NULL), DDBLOCK_OK);
+    (void)leave_write_unanswered();
+    assert_int_equal(release_all(NULL), DDBLOCK_OK);
+    (void)begin_to_stop(&f->engine);
+    pass(999, stalls);
+    assert_true(is_awaited(&f->engine));
+}
+
 CASE(closing_does_not_warn_of_a_write_that_was_seen_applied)
 {
     ddblock_lock *lock;

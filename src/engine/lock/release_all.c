@@ -177,6 +177,17 @@ static ddblock_status worst_release_status(const struct ddblock_client *client,
                       all.count == 1 ? "lock was" : "locks were", all.worst.message);
 }
 
+/* Keeps the closing of the store within the timeout of a call. With the mutex held. */
+static void limit_closing(struct ddblock_client *client, struct instant end)
+{
+    client->engine->time_to_close = instant_until(clock_now(), end);
+    for (struct ddblock_lock *lock = client->locks; lock != NULL; lock = lock->next_lock) {
+        if (is_release_pending(lock)) {
+            lock_abandon(lock);
+        }
+    }
+}
+
 ddblock_status client_release_all(struct ddblock_client *client, int64_t timeout_ms,
                                   ddblock_error *error)
 {
@@ -198,10 +209,8 @@ ddblock_status client_release_all(struct ddblock_client *client, int64_t timeout
     while (client->awaited > 0 && in_time) {
         in_time = call_wait(client->engine, &client->calls, end);
     }
-    for (struct ddblock_lock *lock = client->locks; lock != NULL; lock = lock->next_lock) {
-        if (timeout_ms > 0 && is_release_pending(lock)) {
-            lock_abandon(lock);
-        }
+    if (timeout_ms > 0) {
+        limit_closing(client, end);
     }
     status = worst_release_status(client, error);
     client->releasing_all--;
