@@ -32,12 +32,14 @@ void verify_start(const struct step *step)
     if (machine->verify.under_way) {
         return;
     }
-    machine->verify.began = step->event->now;
-    if (!machine->verify.forbidden && !is_backing_off(step)) {
-        machine->verify.under_way = true;
-        machine->hold.heartbeat_at = INSTANT_NEVER;
-        step->effects->verify = true;
+    if (machine->verify.forbidden || is_backing_off(step)) {
+        machine->verify.as_of = step->event->now;
+        return;
     }
+    machine->verify.began = step->event->now;
+    machine->verify.under_way = true;
+    machine->hold.heartbeat_at = INSTANT_NEVER;
+    step->effects->verify = true;
 }
 
 static void back_off(const struct step *step)
@@ -62,6 +64,7 @@ void verify_reply(const struct step *step)
     const struct outcome *outcome = step->event->outcome;
 
     machine->verify.under_way = false;
+    machine->verify.as_of = machine->verify.began;
     if (machine->state != STATE_HELD) {
         return; /* the release has begun, and may have deleted the item */
     }
@@ -81,6 +84,5 @@ void verify_reply(const struct step *step)
 
 bool machine_is_verified(const struct machine *machine, struct instant since)
 {
-    return machine->state == STATE_HELD && !machine->verify.under_way &&
-           !instant_before(machine->verify.began, since);
+    return machine->state == STATE_HELD && !instant_before(machine->verify.as_of, since);
 }

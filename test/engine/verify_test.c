@@ -79,6 +79,23 @@ CASE(without_heartbeats_nothing_is_sent_in_the_background)
     assert_int_equal(release(f, lock), DDBLOCK_OK);
 }
 
+/* Otherwise threads that keep calling ensure could make one of them wait for read after read. */
+CASE(a_read_that_is_over_still_counts_while_the_next_is_under_way)
+{
+    ddblock_lock *lock = hold_closed();
+    const struct machine *machine = &lock->tasks[0].machine;
+    struct instant since = f->host.now;
+
+    assert_true(await_request() > 0);
+    assert_false(machine_is_verified(machine, since));
+    answers();
+    assert_true(await_request() > 0);
+    assert_true(machine_is_verified(machine, since));
+    assert_false(machine_is_verified(machine, f->host.now));
+    answers();
+    assert_int_equal(release(f, lock), DDBLOCK_OK);
+}
+
 CASE(failed_reads_back_off_and_change_nothing)
 {
     static const int64_t delays_ms[] = {5000, 10000, 20000, 40000, 60000, 60000, 60000};
