@@ -70,9 +70,9 @@ DDBLOCK_API void ddblock_release_unused_start(ddblock_lock *lock);
  *
  * The call also covers locks that have no handle any more: it waits for those that are being
  * released in the background, and fails for those that may still be held after a failed release or
- * acquisition. Such a fail-open lock counts for one lease, and a fail-closed one until the store
- * has deleted it, even if somebody has broken it meanwhile. A lock that the program has kept,
- * exported or left to expire does not count.
+ * acquisition. Such a fail-open lock counts until its lease must have ended, and a fail-closed one
+ * until the store has answered a delete, even if somebody has broken it meanwhile. A lock that the
+ * program has kept, exported or left to expire does not count.
  *
  * Returns DDBLOCK_OK if all were released; DDBLOCK_FORKED; otherwise the worst outcome. The worst
  * is DDBLOCK_PENDING (a release has not completed by the timeout), then DDBLOCK_IN_DOUBT or a

@@ -74,7 +74,8 @@ typedef struct ddblock_dynamodb_options {
     /* A PEM file with the certificates to trust. The default is AWS_CA_BUNDLE, then ca_bundle in
      * the profile, then the system's certificates. */
     const char *ca_file;
-    /* How many requests may be in flight at once, 1 … 1024. The default is 128. */
+    /* How many requests may be in flight at once, 1 … 1024. The default is 128. With 1, a request
+     * that hangs holds up all others, so the read of a fail-closed lock can delay a release. */
     uint32_t max_connections;
     /* The function that receives log lines. By default nothing is logged. */
     ddblock_log_function log;
@@ -191,7 +192,9 @@ DDBLOCK_API ddblock_status ddblock_store_open_memory(ddblock_store **ret_store,
  * ddblock_release_within), and for a credentials function that is running. Meanwhile it retries
  * releases that fail, and at the end it logs a warning with the number of locks that it could not
  * release. If an unanswered request may still acquire a fail-closed lock, it sends one last delete,
- * waits up to a second for the reply, and logs a warning that names the lock. */
+ * waits up to a second for the reply, and logs a warning that names the lock. After
+ * ddblock_client_release_all with a timeout other than 0, that wait is limited to what the call has
+ * left of its timeout. */
 DDBLOCK_API void ddblock_store_close(ddblock_store *store);
 
 #ifdef __cplusplus
