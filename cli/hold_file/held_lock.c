@@ -318,6 +318,7 @@ int held_lock_run(struct held_lock *held)
     ddblock_error cause = {0};
     int status;
 
+    held->acquisition.used = true;
     while (check(held, &cause)) {
         struct instant check_at = instant_add(clock_now(), duration_from_ms(check_period_ms(held)));
 

@@ -217,7 +217,6 @@ static void release_rest(struct acquisition *locks, size_t count, ddblock_lock *
     for (size_t i = 0; i < count; i++) {
         if (handles[i] != NULL) {
             locks[i].lock = handles[i];
-            locks[i].unused = true;
             (void)acquisition_release(&locks[i], false, &ignored);
         }
     }

@@ -13,11 +13,11 @@ struct acquisition {
     ddblock_lock *lock;              /* NULL before the wait and after the release */
 
     bool had_sighting; /* earlier runs had saved a sighting of this lock (see sightings.h) */
+    bool used;         /* work has begun under the lock; until then, a takeover is given back */
 
     /* Set when the release starts: */
     bool releasing;
     bool was_held;
-    bool unused;                /* the wait has failed, so nothing has run under the lock */
     struct instant release_end; /* when to stop waiting for the answer */
 };
 

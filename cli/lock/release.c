@@ -50,7 +50,7 @@ void acquisition_release_start(struct acquisition *acquisition, bool succeeded)
         clock_now(), duration_from_ms(closed || marks ? DURATION_MS_MAX : RELEASE_MS_MAX));
     if (marks || (succeeded && (options->acquire.every_ms > 0 || options->acquire.again))) {
         ddblock_release_done_start(acquisition->lock);
-    } else if (acquisition->unused) {
+    } else if (!acquisition->used) {
         ddblock_release_unused_start(acquisition->lock);
     }
     ddblock_release_start(acquisition->lock);

@@ -67,3 +67,21 @@ check_given_back() {
     run -0 ddblock run "$LOCK" -- env
     [[ $output == *DDBLOCK_FENCING_TOKEN=6* && $output == *DDBLOCK_TAKEN_OVER_FROM=unknown* ]]
 }
+
+@test "a command that cannot start, or a hold that cannot begin, leaves the death for the next holder" {
+    use_file
+    kill_holder
+    run -127 with_wall_clock 10 ddblock run "$LOCK" -- "$BATS_TEST_TMPDIR/missing"
+    run -73 ddblock acquire --hold-file "$BATS_TEST_TMPDIR/missing/hold" "$LOCK"
+    run -0 ddblock run "$LOCK" -- env
+    [[ $output == *DDBLOCK_FENCING_TOKEN=4* && $output == *DDBLOCK_TAKEN_OVER_FROM=unknown* ]]
+}
+
+@test "a hold that has begun ends the report of a death" {
+    use_file
+    kill_holder
+    with_wall_clock 10 ddblock acquire --hold-file "$BATS_TEST_TMPDIR/hold" "$LOCK"
+    "$DDBLOCK" release --hold-file "$BATS_TEST_TMPDIR/hold"
+    run -0 ddblock run "$LOCK" -- env
+    [[ $output != *TAKEN_OVER* ]]
+}
