@@ -41,6 +41,8 @@ static char *with_token(char *target, size_t size, const char *owner, const ddbl
 {
     if (holder->fencing_token != 0) {
         (void)snprintf(target, size, "%s (token %" PRIu64 ")", owner, holder->fencing_token);
+    } else if (holder->kind == DDBLOCK_ITEM_ABSENT) { /* see ddblock_lock_origin */
+        (void)snprintf(target, size, "%s", owner);
     } else if (holder->kind == DDBLOCK_ITEM_BAD && holder->by_other_client) {
         (void)snprintf(target, size, "%s (another lock client)", owner);
     } else {

@@ -80,6 +80,7 @@ TEST(a_holder_is_told_with_its_token)
     assert_string_equal(holder_text(text, sizeof(text), &info), "al\\x0Aice (token 7)");
     info.fencing_token = 0;
     assert_string_equal(holder_text(text, sizeof(text), &info), "al\\x0Aice (fail-closed)");
+    assert_string_equal(holder_text(text, sizeof(text), &(ddblock_info){0}), "unknown");
 }
 
 TEST(instants_are_utc)
