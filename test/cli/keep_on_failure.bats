@@ -146,7 +146,7 @@ at_terminal() {
 }
 
 @test "a lock that is lost while the command runs kills the command, and is not kept" {
-    run -76 ddblock run "${KEEP[@]}" "$LOCK" -- sh -c 'rm locks; exec sleep 600'
+    run -76 ddblock run "${KEEP[@]}" "$LOCK" -- sh -c 'rm locks; exec sleep infinity'
     [[ $output == *"the lock file was removed"* && $output != *"was not released"* ]]
 }
 
