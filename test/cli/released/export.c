@@ -21,6 +21,7 @@ int main(int argc, char **argv)
     client_options.lease_duration_ms = 3600000;
     client_options.owner = "alice";
     ddblock_acquire_options_init(&options);
+    /* cppcheck-suppress constStatement ; OPTION is an assignment */
     options.OPTION;
     if (ddblock_store_open_file(&file, &store, &error) != DDBLOCK_OK ||
         ddblock_client_open(store, &client_options, &client, &error) != DDBLOCK_OK ||
