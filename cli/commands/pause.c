@@ -111,18 +111,23 @@ static ddblock_status check_used(const struct pause *pause, ddblock_store *store
         }
     }
     return usage_error(error, "there is no such lock, or it is fail-closed and cannot be paused. "
-                              "For a job that has not run yet, give --create");
+                              "For a job that has not run yet, give --create, and its --limit if "
+                              "it has one");
 }
 
-/* Refuses a lock that has a second slot, in which jobs could start during the pause. There is no
- * such slot if its name would be too long, or if an IAM policy allows only the lock's own name. */
+/* Refuses a lock that has a further slot, in which jobs could start during the pause. Runs choose
+ * their slots at random, so any slot may be the only one that was used, and this reads up to 49.
+ * The slots end where a name would be too long, or where an IAM policy does not allow it. */
 static ddblock_status check_single(ddblock_store *store, const struct location *location,
                                    ddblock_error *error)
 {
     struct location at;
     bool found = false;
-    ddblock_status status = pause_find_next_slot(store, location, 1, &at, &found, error);
+    ddblock_status status = DDBLOCK_OK;
 
+    for (int64_t slot = 1; slot < DDBLOCK_LIMIT_MAX && status == DDBLOCK_OK && !found; slot++) {
+        status = pause_find_next_slot(store, location, slot, &at, &found, error);
+    }
     if (found) {
         return usage_error(
             error,

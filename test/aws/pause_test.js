@@ -1,4 +1,5 @@
-/* pause_test.js - "ddblock pause --limit" when the renewal of its first slot fails. */
+/* pause_test.js - "ddblock pause --limit" when the renewal of its first slot fails, and
+ * "ddblock pause" when it cannot read a further slot. */
 "use strict";
 
 const assert = require("assert");
@@ -60,4 +61,16 @@ test("a denied renewal is reported for its slot", { skip: !ENDPOINT }, async t =
     assert.match(output, /"a": the pause is not confirmed: it may end in 35\d\d s/);
     assert.doesNotMatch(output, /"a" is paused/);
     assert.match(output, /"a\/2" is paused for 1 h/);
+});
+
+test("without --limit, a failed read of a slot prevents the pause, unless it is denied", { skip: !ENDPOINT }, async t =>
+{
+    let reply = errorReply("ResourceNotFoundException");
+    const ddblock = await tapTable(t, ENDPOINT, (operation, parameters, send) =>
+        parameters.Key?.id.S === "a/3" ? reply : send(parameters));
+
+    assert.equal((await ddblock("pause --create --for 1h a")).status, 69);
+    assert.equal((await ddblock("run --no-wait a -- true")).status, 0);
+    reply = errorReply("AccessDeniedException");
+    assert.equal((await ddblock("pause --for 1h a")).status, 0);
 });

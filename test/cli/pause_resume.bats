@@ -152,6 +152,18 @@ is_listed_as() {
     run -75 ddblock run -n --limit 2 "$LOCK" -- true
 }
 
+@test "a lock of which only a later slot was used is not paused without --limit" {
+    local slot
+    for slot in 4 50; do
+        ddblock run "only-$slot/$slot" -- true
+        run -64 ddblock pause --for 1h "only-$slot"
+        [[ $output == *"\"only-$slot/$slot\""*--limit* && $output != *--create* ]]
+        run -64 ddblock pause --for 1h --create "only-$slot"
+    done
+    run -64 ddblock pause --for 1h unused
+    [[ $output == *"give --create, and its --limit"* ]]
+}
+
 @test "no slot is said to be left alone if there can be no further one" {
     local line
     for line in "--limit 50 $LOCK" "$(printf 'x%.0s' {1..2048})"; do

@@ -31,7 +31,7 @@ const CLIENTS = [
 const COMMANDS = [
     ["run LOCK -- true", 78, "UpdateItem"],
     ["run --fail-closed --no-wait LOCK -- true", 75, "PutItem"],
-    ["pause --for 1m LOCK", 78, "GetItem GetItem UpdateItem"],
+    ["pause --for 1m LOCK", 78, `${"GetItem ".repeat(50)}UpdateItem`],
     ["raise --above 9 LOCK", 78, "UpdateItem"],
     ["show LOCK", 0, "GetItem"],
     ["show --data LOCK", 75, "GetItem"],
