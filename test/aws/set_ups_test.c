@@ -164,7 +164,13 @@ TEST(unusable_credentials_do_not_yield_to_the_machines_role)
         {"sso_account_id alone, and a pod's identity", DEFAULT ACCOUNT, .in_pod = true,
          .key = "POD"},
         {"shell commands", .credentials = DEFAULT "export AWS_ACCESS_KEY_ID=ID\n",
-         .refusal = "has shell commands; remove the word export from them"},
+         .refusal = "has shell commands; remove export, SET or $Env: from them"},
+        {"commands for cmd.exe", .credentials = DEFAULT "SET AWS_ACCESS_KEY_ID=ID\n",
+         .refusal = "has shell commands"},
+        {"commands for PowerShell",
+         .credentials =
+             DEFAULT "$Env:AWS_ACCESS_KEY_ID=\"ID\"\n$Env:AWS_SECRET_ACCESS_KEY=\"" KEY "\"\n",
+         .refusal = "has shell commands"},
     };
 
     check(set_ups, ARRAY_SIZE(set_ups));
@@ -205,8 +211,11 @@ TEST(the_variables_must_name_one_profile_that_exists)
         {"a stale AWS_PROFILE, and keys", PROD, .variables = {"AWS_PROFILE", "p", KEY_VARIABLES},
          .refusal = "the profile \"p\" (AWS_PROFILE) is not in ~/.aws/config or "
                     "~/.aws/credentials; correct AWS_PROFILE, or unset it"},
-        {"the same without files", .variables = {"AWS_PROFILE", "p", KEY_VARIABLES},
-         .key = "ENVIRONMENT"},
+        {"a section with the wrong header", .credentials = "[profile p]\n" KEYS,
+         .variables = {"AWS_PROFILE", "p"},
+         .refusal = "is in the brackets; rename that section, or correct AWS_PROFILE"},
+        {"a stale AWS_PROFILE, and keys, without files",
+         .variables = {"AWS_PROFILE", "p", KEY_VARIABLES}, .key = "ENVIRONMENT"},
         {"AWS_PROFILE=default, and keys", PROD,
          .variables = {"AWS_PROFILE", "default", KEY_VARIABLES}, .key = "ENVIRONMENT"},
         {"AWS_DEFAULT_PROFILE alone", PROD, .variables = {"AWS_DEFAULT_PROFILE", "prod"},
@@ -220,7 +229,8 @@ TEST(the_variables_must_name_one_profile_that_exists)
         {"both variables agree", PROD,
          .variables = {"AWS_DEFAULT_PROFILE", "prod", "AWS_PROFILE", "prod"}, .key = "BASE"},
         {"both variables differ", PROD "[profile p]\n",
-         .variables = {"AWS_DEFAULT_PROFILE", "prod", "AWS_PROFILE", "p"}, .refusal = DISAGREE},
+         .variables = {"AWS_DEFAULT_PROFILE", "prod", "AWS_PROFILE", "p"},
+         .refusal = "AWS_DEFAULT_PROFILE names the profile \"prod\", but ddblock would use \"p\""},
         {"the profile option overrides both", PROD,
          .variables = {"AWS_DEFAULT_PROFILE", "a", "AWS_PROFILE", "b", KEY_VARIABLES},
          .options.profile = "prod", .key = "BASE"},

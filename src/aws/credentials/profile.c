@@ -275,9 +275,13 @@ static ddblock_status check_leftovers(const struct profile_link *step, ddblock_e
                               step->source, keys[i]);
         }
     }
-    if (say(step, "export AWS_ACCESS_KEY_ID") != NULL) {
-        return status_set(error, DDBLOCK_NO_CREDENTIALS,
-                          "%s has shell commands; remove the word export from them", step->source);
+    /* The key of PowerShell's "$Env:NAME=VALUE" ends at the colon. */
+    if (say(step, "export AWS_ACCESS_KEY_ID") != NULL ||
+        say(step, "SET AWS_ACCESS_KEY_ID") != NULL || say(step, "$Env") != NULL) {
+        return status_set(
+            error, DDBLOCK_NO_CREDENTIALS,
+            "%s has shell commands; remove export, SET or $Env: from them, and any quotes",
+            step->source);
     }
     return DDBLOCK_OK;
 }
