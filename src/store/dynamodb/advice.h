@@ -6,6 +6,7 @@
 #include "store/dynamodb/options.h"
 #include "store/store.h"
 #include "wire/dynamodb_reply.h"
+#include "wire/table_description.h"
 
 /* The operation, the table, and the identity that sent the request. */
 struct dynamodb_context {
@@ -29,5 +30,9 @@ ddblock_status dynamodb_explain_fault(const struct dynamodb_reply *reply,
 ddblock_status dynamodb_explain_doubt(ddblock_status status, int http_status,
                                       const struct dynamodb_reply *reply, const char *operation,
                                       ddblock_error *error);
+
+/* Writes the tool's options for a table's keys, such as " --partition-key id:N", quoted for a
+ * shell. Returns false if they do not fit, or cannot be printed. */
+bool dynamodb_key_options(const struct table_description *description, char *ret_text, size_t size);
 
 #endif

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "conventions/option_names.h"
 #include "conventions/other_clients.h"
+#include "store/dynamodb/advice.h"
 #include "store/dynamodb/request.h"
 
 /* Enough for a key's name of 64 bytes with its type, and the words before it. */
@@ -58,6 +59,32 @@ void dynamodb_note_keys(const struct dynamodb_table *table, struct findings *fin
     }
 }
 
+/* Enough for the longest remedy, and for options with two names of 40 bytes. */
+enum { REMEDY_SIZE = 192, KEY_OPTIONS_SIZE = 128 };
+
+/* Returns what to do if the table's keys are not those that were specified. */
+static const char *keys_remedy(char target[REMEDY_SIZE], const struct dynamodb_table *table,
+                               const struct table_description *description)
+{
+    char options[KEY_OPTIONS_SIZE];
+    const char *value = wording_entry(WORDING_KEY_SYNTAX);
+    bool same_names = strcmp(description->partition.name, table->partition_key) == 0 &&
+                      strcmp(description->sort.name, table->sort_key) == 0;
+
+    if (same_names && value[0] != '\0' &&
+        dynamodb_key_options(description, options, sizeof(options))) {
+        (void)snprintf(target, REMEDY_SIZE, "specify the table's key types with%s", options);
+    } else {
+        (void)snprintf(
+            target, REMEDY_SIZE, "%s (%s%s, %s%s)",
+            same_names
+                ? "give the lock a name of the table's type, where S is a string and N a number"
+                : "specify the table's keys",
+            option_name("partition_key"), value, option_name("sort_key"), value);
+    }
+    return target;
+}
+
 ddblock_status dynamodb_explain_keys(const struct dynamodb_table *table,
                                      const struct table_description *description,
                                      char partition_type, char sort_type, ddblock_error *error)
@@ -66,28 +93,22 @@ ddblock_status dynamodb_explain_keys(const struct dynamodb_table *table,
     char sort_option[2 * KEY_TEXT_SIZE] = "";
     char warning[KEYS_WARNING_SIZE] = "";
     bool warns = warn_of_keys(description->partition.name, description->sort.name, warning);
-    const char *value = wording_entry(WORDING_KEY_SYNTAX);
     bool names_sort_key = description->sort.name[0] != '\0' || dynamodb_table_has_sort_key(table);
-    bool same_names = strcmp(description->partition.name, table->partition_key) == 0 &&
-                      strcmp(description->sort.name, table->sort_key) == 0;
+    char remedy[REMEDY_SIZE];
 
     if (names_sort_key) {
         (void)snprintf(sort_option, sizeof(sort_option), " and %s is %s", option_name("sort_key"),
                        key_text(keys[0], "", table->sort_key, sort_type, "not set"));
     }
     return status_set(
-        error, DDBLOCK_WRONG_SCHEMA, "table \"%s\" has %s%s, but %s is %s%s: %s%s%s (%s%s, %s%s)%s",
-        table->name,
+        error, DDBLOCK_WRONG_SCHEMA, "table \"%s\" has %s%s, but %s is %s%s: %s%s%s%s", table->name,
         key_text(keys[1], "the partition key ", description->partition.name,
                  description->partition.type, "no partition key"),
         key_text(keys[2], " and the sort key ", description->sort.name, description->sort.type,
                  names_sort_key ? " and no sort key" : ""),
         option_name("partition_key"),
         key_text(keys[3], "", table->partition_key, partition_type, "not set"), sort_option,
-        warning, warns ? ". Otherwise " : "",
-        same_names ? "give the lock a name of the table's type, where S is a string and N a number"
-                   : "specify the table's keys",
-        option_name("partition_key"), value, option_name("sort_key"), value,
+        warning, warns ? ". Otherwise " : "", keys_remedy(remedy, table, description),
         warns ? "" : ", or use another table");
 }
 
