@@ -3,6 +3,7 @@
 #include "supervisor/supervisor.h"
 
 #include <signal.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "base/clock.h"
@@ -198,23 +199,30 @@ static void say_of_lock(const struct supervisor *supervisor, enum remark remark)
     }
 }
 
+#define SETSID_ADVICE "If a process must outlive the job, start it with \"setsid -f\""
+
 /* Prints the remarks about what a failed command has left running. */
 static void say_of_failure(const struct supervisor *supervisor, enum remark remark)
 {
     const char *shown = supervisor->weakest->shown;
     char processes[TREE_TEXT_SIZE];
+    char limit[64] = "";
 
     (void)tree_text(&supervisor->child.shared->tree, processes);
     if (remark == REMARK_WAITING_AFTER_FAILURE) {
+        if (supervisor->rules.config.scheduled) {
+            (void)snprintf(limit, sizeof(limit), ", which will be terminated %ds after the failure",
+                           PATIENCE_MS / 1000);
+        }
         say_event(MESSAGE_WARNING,
                   "the command has failed, and %s is kept until the rest of its job has ended: "
-                  "waiting for %s. SIGTERM or ^C to ddblock releases the lock and leaves them "
-                  "running",
-                  shown, processes);
+                  "waiting for %s%s. SIGTERM or ^C to ddblock releases the lock and leaves them "
+                  "running. " SETSID_ADVICE,
+                  shown, processes, limit);
     } else if (remark == REMARK_OUT_OF_PATIENCE) {
         say_event(MESSAGE_WARNING,
-                  "%s: terminating what is still running %ds after the command failed: %s. If a "
-                  "process must outlive the job, start it with \"setsid -f\"",
+                  "%s: terminating what is still running %ds after the command failed: "
+                  "%s. " SETSID_ADVICE,
                   shown, PATIENCE_MS / 1000, processes);
     } else {
         say_event(MESSAGE_WARNING,

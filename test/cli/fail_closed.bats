@@ -38,7 +38,7 @@ expect_free() {
     local line
     for line in 'kill -KILL $$' 'sh -c "kill -KILL \$\$"; exit'; do
         run -137 ddblock run --quiet --shell "$LOCK" -- "$line"
-        [[ $output == *'"build" was not released'* ]]
+        [[ $output == *'"build" was not released, because the command crashed. Stop any processes'* ]]
         run -75 ddblock run --no-wait "$LOCK" -- true
         run -0 ddblock break --yes "$LOCK"
     done

@@ -38,9 +38,17 @@ start_failing() {
     wait_until err_has "waiting for"
 }
 
+@test "a scheduled run says how long it waits for the failed command's step" {
+    start_failing --every 1h
+    err_has "will be terminated 30s after the failure"
+    touch end
+    expect_end 3 "$pid"
+}
+
 @test "the next holder starts after the failed command's step, which even --quiet names" {
     start_failing --quiet
-    err_has "step ($(<worker)).*SIGTERM or ^C to ddblock releases the lock and leaves them running"
+    err_has "step ($(<worker)).*SIGTERM or ^C to ddblock releases the lock and leaves them running.*setsid -f"
+    run ! err_has "will be terminated"
     run ! err_has "($(<daemon))"
     run -75 ddblock run --no-wait "$LOCK" -- true
     touch end
