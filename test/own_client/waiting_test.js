@@ -12,7 +12,7 @@ const LEASE_MS = 6000;
 const REPLY_MS = 5;
 
 const host = { clock: new Clock(), random: () => 0.5 };
-const { FailOpen } = loadPackage(host);
+const { FailClosed, FailOpen } = loadPackage(host);
 
 /* A client on a new clock. Its table is a mock that applies every put, after putMs. */
 class Scenario
@@ -136,6 +136,22 @@ test("a try behind a release without a reply reports the outage", async () =>
     scenario.putMs = 50000;
     void lock.release();
     assert.strictEqual((await scenario.tryOnce(5100)).status, "UNAVAILABLE");
+});
+
+test("a try waits only for the writes of its own lock", async () =>
+{
+    const scenario = new Scenario();
+    const { dynamodb } = scenario;
+    const client = new FailClosed({ dynamodb, lockTable: "locks", partitionKey: "id", sortKey: "sort", acquirePeriodMs: 1000 });
+    const statusOf = async (id, sort) => (await scenario.outcome(client.acquireLock({ id, sort }, { waitMs: 0 }), 5100)).status;
+
+    dynamodb.put = () => {};
+    void client.acquireLock({ id: Buffer.of(254), sort: 1 });
+    await scenario.clock.pass(10);
+    dynamodb.put = (_, done) => done(Object.assign(new Error("refused"), { code: "ConditionalCheckFailedException" }));
+    assert.strictEqual(await statusOf(Buffer.of(255), 1), "NOT_ACQUIRED");
+    assert.strictEqual(await statusOf(Buffer.of(254), 2), "NOT_ACQUIRED");
+    assert.strictEqual(await statusOf(Buffer.of(254), 1), "UNAVAILABLE");
 });
 
 test("a lock that was given back is taken at once, and a release ends that", async () =>

@@ -2,21 +2,56 @@
  * because of such a write, and a call with a timeout must then wait for it, or report the outage. */
 "use strict";
 
-const { isDeepStrictEqual } = require("util");
+const { inspect, types } = require("util");
 
 /** @typedef {import("../implementation.js").Settings} Settings */
 
-/** Only a binary key needs the slow comparison. In an outage, many writes can be waiting.
- * @type {(a: unknown, b: unknown) => boolean} */
-function isSameKey(a, b)
+/** A table's key has only one type, so the text need not show it.
+ * @type {(key: unknown) => string} */
+function textOf(key)
 {
-    return a === b || (typeof a === "object" && isDeepStrictEqual(a, b));
+    if (types.isUint8Array(key))
+    {
+        return Buffer.from(key).toString("hex");
+    }
+    return typeof key === "object" ? inspect(key) : String(key);
 }
 
-/** @type {(a: Settings, b: Settings) => boolean} */
-function isSameLock(a, b)
+/** @type {(config: Settings) => string} */
+function nameOf({ partitionID, sortID })
 {
-    return isSameKey(a.partitionID, b.partitionID) && isSameKey(a.sortID, b.sortID);
+    return JSON.stringify([textOf(partitionID), textOf(sortID)]);
+}
+
+/** Writes or watches, by the name of their lock. A client can have thousands of calls under way.
+ * @template {{ name: string }} T */
+class ByLock
+{
+    /** @type {Map<string, Set<T>>} */
+    #sets = new Map();
+
+    /** @param {string} name @returns {Set<T> | undefined} */
+    of(name)
+    {
+        return this.#sets.get(name);
+    }
+
+    /** @param {T} member */
+    add(member)
+    {
+        this.#sets.set(member.name, (this.of(member.name) ?? new Set()).add(member));
+    }
+
+    /** @param {T} member */
+    delete(member)
+    {
+        const set = this.of(member.name);
+
+        if (set?.delete(member) && set.size === 0)
+        {
+            this.#sets.delete(member.name);
+        }
+    }
 }
 
 /* An acquisition or a release. If an acquisition succeeds too late, this also covers the release that undoes it. */
@@ -28,18 +63,20 @@ class Write
     /** @type {(() => void)[]} */
     #listeners = [];
 
-    /** @param {Set<Write>} open @param {Settings} config @param {(Buffer | undefined)[]} guids */
+    /** @param {ByLock<Write>} open @param {Settings} config @param {(Buffer | undefined)[]} guids */
     constructor(open, config, guids)
     {
-        this.#open = open.add(this);
+        this.#open = open;
+        this.name = nameOf(config);
         this.config = config;
         this.guids = guids;
+        open.add(this);
     }
 
     /** @returns {boolean} */
     get hasEnded()
     {
-        return !this.#open.has(this);
+        return !this.#open.of(this.name)?.has(this);
     }
 
     end()
@@ -64,17 +101,17 @@ class Write
 /* The writes of a client. */
 class Writes
 {
-    /** @type {Set<Write>} */
-    open = new Set();
-    /** @type {Set<Watch>} */
-    watches = new Set();
+    /** @type {ByLock<Write>} */
+    open = new ByLock();
+    /** @type {ByLock<Watch>} */
+    watches = new ByLock();
 
     /** @param {Settings} config @param {(Buffer | undefined)[]} guids those that the item may have until the write has ended */
     begin(config, ...guids)
     {
         const write = new Write(this.open, config, guids);
 
-        this.watches.forEach(watch => watch.note(write));
+        this.watches.of(write.name)?.forEach(watch => watch.note(write));
         return write;
     }
 }
@@ -94,13 +131,14 @@ class Watch
     {
         this.#writes = writes;
         this.#config = config;
+        this.name = nameOf(config);
     }
 
     /* Call this before a request whose answer may show that the lock is busy. Writes that have ended cannot affect it. */
     restart()
     {
         this.#overlapping = [];
-        this.#writes.open.forEach(write => this.note(write));
+        this.#writes.open.of(this.name)?.forEach(write => this.note(write));
         this.#writes.watches.add(this);
     }
 
@@ -109,10 +147,10 @@ class Watch
         this.#writes.watches.delete(this);
     }
 
-    /** @param {Write} write */
+    /** @param {Write} write a write of the same lock */
     note(write)
     {
-        if (write.config !== this.#config && isSameLock(write.config, this.#config))
+        if (write.config !== this.#config)
         {
             this.#overlapping.push(write);
         }
