@@ -37,7 +37,7 @@
     X(REGAINED, "regained", INFO, ALWAYS)  /* a lapsed lock is held again */                       \
     X(LOST, "lost", ERROR, ALWAYS)                                                                 \
     X(RELEASED, "released", INFO, PROGRAMS)                                                        \
-    X(KEPT, "kept", ERROR, ALWAYS)         /* by --keep-on-failure */                              \
+    X(KEPT, "kept", ERROR, ALWAYS)         /* after a crash, or --keep-on-failure */               \
     X(IN_DOUBT, "in-doubt", ERROR, ALWAYS) /* the lock may still be held */                        \
     X(LIBRARY, "library", INFO, VERBOSELY) /* a line of the library's log */
 
