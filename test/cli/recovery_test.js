@@ -71,8 +71,9 @@ describe("release tries its own credentials after those of the acquisition", OPT
             let deletes = 0;
 
             await table.expect(0, "acquire --table TABLE --fail-closed --hold-file hold a");
-            /* The library may describe the table to explain the error, and must not find it healthy. */
-            table.fault = operation => (operation === "DescribeTable" || deletes++ === 0 ? reply : undefined);
+            /* The library may describe the table to explain the error, and must not find it healthy. The
+             * first attempt sends two deletes: the release, and a last one as it closes its store. */
+            table.fault = operation => (operation === "DescribeTable" || deletes++ < 2 ? reply : undefined);
             await table.expect(0, "release --hold-file hold", { AWS_SHARED_CREDENTIALS_FILE: path.join(table.directory, "other") });
             table.fault = undefined;
             assert.strictEqual(await table.expect(0, "list --table TABLE --names"), "");
