@@ -42,6 +42,22 @@ static bool has_one_ahead(const struct checker *checker, size_t number, int64_t 
     return false;
 }
 
+/* Whether it has a hard timeout, and a newer acquisition has gone ahead of it. */
+static bool is_passed(const struct checker *checker, size_t number, int64_t at_ns)
+{
+    const struct acquisition *own = &checker->acquisitions[number];
+
+    for (size_t i = number + 1; i < checker->count && own->hard_timeout_ns > 0; i++) {
+        const struct acquisition *other = &checker->acquisitions[i];
+
+        if (other->in_wait_list && other->actor == own->actor && other->life == own->life &&
+            other->first_sent_ns >= 0 && may_be_in_the_way(other, at_ns)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void check_turn(struct checker *checker, const struct history_event *event)
 {
     if (checker_acquisition(checker, event->acquisition)->in_wait_list &&
@@ -64,7 +80,8 @@ void check_wait_list(struct checker *checker, const struct history_event *event)
 
         if (!own->in_wait_list || !own->waiting || own->first_sent_ns >= 0 ||
             checker->asleep[own->actor] ||
-            has_one_ahead(checker, i, event->at_ns, may_be_in_the_way)) {
+            has_one_ahead(checker, i, event->at_ns, may_be_in_the_way) ||
+            is_passed(checker, i, event->at_ns)) {
             continue;
         }
         since_ns = since_ns > checker->calm_ns ? since_ns : checker->calm_ns;

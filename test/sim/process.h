@@ -33,6 +33,7 @@ struct sim_lock {
     uint64_t asked_data;   /* wanted_data at the time of the last request */
     bool doubted;          /* one of its requests got no reply */
     bool wait_listed;      /* it is in a wait list, and its turn has not come */
+    bool was_giving_back;  /* before the last step */
     bool settling;         /* it holds the lock, but that is not reported yet */
     bool lapsed;           /* its lease has ended, and it may hold again */
     bool anew;             /* the process was restarted between export and adoption */
