@@ -5,7 +5,7 @@ const assert = require("assert");
 const { execFileSync } = require("child_process");
 const test = require("node:test");
 
-const { requestOf } = require("../../bindings/node/lib/items.js");
+const { requestOf } = require("../../bindings/node/lib/formats/items.js");
 const { RELEASE_BUILD } = require("../support/tool");
 
 const HALF_AN_EMOJI = "secret 😀".slice(0, -1);

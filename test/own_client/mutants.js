@@ -43,7 +43,7 @@ const MUTANTS = [
     {
         name: "the signal does not watch the lease",
         breaks: PROMISES.signalInTime,
-        file: "acquisition.js",
+        file: "acquisition/acquisition.js",
         from: "!this.impl.reportsExpiry",
         to: "false"
     },
@@ -71,7 +71,7 @@ const MUTANTS = [
     {
         name: "heartbeats go on after a loss",
         breaks: PROMISES.staysLost,
-        file: "acquisition.js",
+        file: "acquisition/acquisition.js",
         from: "this.#state = \"lost\";",
         to: "this.impl.resume();"
     },
@@ -113,7 +113,7 @@ const MUTANTS = [
     {
         name: "a hard timeout waits for the reply",
         breaks: PROMISES.onTime,
-        file: "acquisition.js",
+        file: "acquisition/acquisition.js",
         from: "if (error !== undefined)",
         to: "if (false)"
     },
@@ -148,7 +148,7 @@ const MUTANTS = [
     {
         name: "a loss that was heard is an error too",
         breaks: PROMISES.noStrayError,
-        file: "acquisition.js",
+        file: "acquisition/acquisition.js",
         from: "(!(heard || this.#letGo) || this.#lock.listenerCount(\"error\") > 0)",
         to: "true"
     },

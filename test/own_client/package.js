@@ -34,7 +34,7 @@ function globalsOf(host)
     };
 }
 
-/** Returns what the package sees instead of lib/real-time.js.
+/** Returns what the package sees instead of lib/base/real-time.js.
  * @param {Host} host */
 function realTimeOf(host)
 {
@@ -69,7 +69,7 @@ function sourceOf(file, change)
 function loadPackage(host, change)
 {
     const globals = globalsOf(host);
-    const modules = new Map([[path.join(LIB, "real-time.js"), { exports: realTimeOf(host) }]]);
+    const modules = new Map([[path.join(LIB, "base/real-time.js"), { exports: realTimeOf(host) }]]);
 
     function load(directory, name)
     {

@@ -57,7 +57,7 @@ const FATES = {
     "hanging reply": ({ apply }) => apply()
 };
 
-/** @param {any} put a request of lib/requests.js @returns {Exchange["kind"]} */
+/** @param {any} put a request of lib/formats/requests.js @returns {Exchange["kind"]} */
 function kindOf({ Item, ConditionExpression })
 {
     if (ConditionExpression.includes("attribute_not_exists"))

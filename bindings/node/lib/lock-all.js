@@ -4,13 +4,13 @@
 
 const { inspect } = require("util");
 
-const { ASYNC_DISPOSE } = require("./async.js");
-const { deadlineOf, waitWithin } = require("./deadline.js");
-const { errorOf, withText } = require("./errors.js");
-const { compareIds } = require("./order.js");
-const { nextEvent } = require("./real-time.js");
+const { ASYNC_DISPOSE } = require("./base/async.js");
+const { deadlineOf, waitWithin } = require("./acquisition/deadline.js");
+const { errorOf, withText } = require("./base/errors.js");
+const { compareIds } = require("./formats/order.js");
+const { nextEvent } = require("./base/real-time.js");
 
-/** @typedef {import("./acquisition.js").Acquisition} Acquisition */
+/** @typedef {import("./acquisition/acquisition.js").Acquisition} Acquisition */
 
 /* This is DDBLOCK_GROUP_MAX of the C library. */
 const GROUP_MAX = 50;

@@ -1,8 +1,8 @@
 /* table.js - creates the lock table. */
 "use strict";
 
-const { errorOf, needsLibrary } = require("./errors.js");
-const { KINDS, checkNames, checkOption, pick } = require("./options.js");
+const { errorOf, needsLibrary } = require("./base/errors.js");
+const { KINDS, checkNames, checkOption, pick } = require("./options/options.js");
 
 const keyType = { must: "\"S\", \"N\" or \"B\"", isValid: value => ["S", "N", "B"].includes(value) };
 

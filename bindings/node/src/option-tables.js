@@ -5,8 +5,8 @@
 const fs = require("fs");
 
 const TABLES = {
-    acquire: require("../lib/options.js").FIELDS,
-    client: require("../lib/config.js").FIELDS,
+    acquire: require("../lib/options/options.js").FIELDS,
+    client: require("../lib/options/config.js").FIELDS,
     dynamodb: require("../lib/sdk/place.js").FIELDS,
     table: require("../lib/table.js").FIELDS
 };

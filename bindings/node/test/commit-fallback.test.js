@@ -104,7 +104,7 @@ for (const [way, directory] of Object.entries({ "with": support.PACKAGE, "withou
 
 test("a commit's timer waits for its time, unless it is cancelled", async t =>
 {
-    const { startTimer } = require(`${copy}/lib/real-time.js`);
+    const { startTimer } = require(`${copy}/lib/base/real-time.js`);
     const cancelled = t.mock.fn();
     const startMs = performance.now();
 

@@ -1,11 +1,11 @@
-/* conditions.test.js - each conditional request of lib/requests.js meets each state of an item, on the emulator. */
+/* conditions.test.js - each conditional request of lib/formats/requests.js meets each state of an item, on the emulator. */
 "use strict";
 
 const assert = require("assert");
 const test = require("node:test");
 
 const support = require("./support.js");
-const requests = require(`${support.PACKAGE}/lib/requests.js`);
+const requests = require(`${support.PACKAGE}/lib/formats/requests.js`);
 
 const dynamodb = support.documentClient();
 const [GUID, NEW_GUID, OTHER_GUID] = [1, 2, 3].map(byte => Buffer.alloc(64, byte));

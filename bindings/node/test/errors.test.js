@@ -8,8 +8,8 @@ const test = require("node:test");
 
 const support = require("./support.js");
 const { FailClosed, FailOpen, memoryStore } = require(support.PACKAGE);
-const { errorOf, outcomeOf } = require(path.join(support.PACKAGE, "lib", "errors.js"));
-const { ASYNC_DISPOSE } = require(path.join(support.PACKAGE, "lib", "async.js"));
+const { errorOf, outcomeOf } = require(path.join(support.PACKAGE, "lib", "base", "errors.js"));
+const { ASYNC_DISPOSE } = require(path.join(support.PACKAGE, "lib", "base", "async.js"));
 
 const OPEN = { dynamodb: support.place(), lockTable: "locks", partitionKey: "id", leaseDurationMs: 20000 };
 

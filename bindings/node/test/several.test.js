@@ -117,7 +117,7 @@ test("the watchdog waits too", async () =>
 
 test("the order and the maximum are the library's", () =>
 {
-    const { compareIds } = require(`${support.PACKAGE}/lib/order.js`);
+    const { compareIds } = require(`${support.PACKAGE}/lib/formats/order.js`);
     const numbers = ["-1", "0", "1.5e-7", "1", "1.5", "1.5e+40", "10", "1e+21", "1000000000000000000001", "1e-8", "2"];
     const keys = [Buffer.from([0]), Buffer.from([255]), ...numbers.map(number => ({ number })), "", "a", "\uffff", "😀"];
     const ids = keys.flatMap(key => [[key, undefined], [key, "a"], [key, "b"]]);

@@ -82,7 +82,7 @@ function expectIgnored(expected, action)
 
 test("every option has a row", () =>
 {
-    for (const [file, rows] of Object.entries({ options: ACQUISITION, config: CLIENT, table: TABLE }))
+    for (const [file, rows] of Object.entries({ "options/options": ACQUISITION, "options/config": CLIENT, table: TABLE }))
     {
         const { FIELDS } = require(`${support.PACKAGE}/lib/${file}.js`);
 

@@ -3,7 +3,7 @@
 
 const { isUint8Array } = require("util").types;
 
-const requests = require("../requests.js");
+const requests = require("../formats/requests.js");
 
 /* The owner of a pause begins with this text (docs/protocol.md, "Pauses"). */
 const PAUSE_PREFIX = "ddblock-pause:";

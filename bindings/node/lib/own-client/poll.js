@@ -1,8 +1,8 @@
 /* poll.js - looks for the release of a lock through the program's own client, while own-client.js waits. */
 "use strict";
 
-const { Timer, soon } = require("../async.js");
-const requests = require("../requests.js");
+const { Timer, soon } = require("../base/async.js");
+const requests = require("../formats/requests.js");
 const { sendThroughConflicts } = require("./conflicts.js");
 
 /* The period doubles from the first of these to the second, so a short hold is noticed soon, and a long one costs

@@ -2,7 +2,7 @@
  * (fault.c and exchange/attempt.c), except that an unknown code is a doubt. */
 "use strict";
 
-/** @typedef {import("../implementation.js").Outcome} Outcome */
+/** @typedef {import("../acquisition/implementation.js").Outcome} Outcome */
 
 /* A message quotes at most this much of a reply, as in the library. */
 const QUOTE_LENGTH_MAX = 400;

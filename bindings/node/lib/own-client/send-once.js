@@ -5,7 +5,7 @@
  * refusal. The hook belongs to the request, so the program's own requests keep their retries. */
 "use strict";
 
-const { errorOf } = require("../errors.js");
+const { errorOf } = require("../base/errors.js");
 const { isSdk2, serviceOf } = require("../sdk/place.js");
 const { isRealSuccess, resultOfSdk2, senderOf } = require("./fallback.js");
 

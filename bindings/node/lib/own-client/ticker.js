@@ -4,7 +4,7 @@
 /* A test's fake timers, which may jump far ahead, replace the global functions. */
 const { clearTimeout, setTimeout } = require("timers");
 
-const { soon } = require("../async.js");
+const { soon } = require("../base/async.js");
 
 const TICK_MS = 50;
 

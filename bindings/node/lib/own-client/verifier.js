@@ -6,8 +6,8 @@ const { clearTimeout, setTimeout } = require("timers"); /* These stay real if a 
 const { isDeepStrictEqual } = require("util");
 const { isUint8Array } = require("util").types;
 
-const { soon } = require("../async.js");
-const { errorOf, warnOnce } = require("../errors.js");
+const { soon } = require("../base/async.js");
+const { errorOf, warnOnce } = require("../base/errors.js");
 const { isForbidden } = require("./failures.js");
 const { holderOf } = require("./item.js");
 const { read } = require("./poll.js");
@@ -45,7 +45,7 @@ class Verifier
     /** @type {Set<() => void>} ends each read that is under way, without its reply */
     #cancels = new Set();
 
-    /** @param {import("../implementation.js").Settings} config @param {(error: Error) => void} lose is called at most once */
+    /** @param {import("../acquisition/implementation.js").Settings} config @param {(error: Error) => void} lose is called at most once */
     constructor(config, lose)
     {
         this.#config = config;

@@ -4,10 +4,10 @@
 
 const { inspect } = require("util");
 
-const { TIMER_MS_MAX, Timer, soon } = require("../async.js");
-const { errorOf, refusalOf, warn, warnOnce, withText } = require("../errors.js");
-const { failsClosed } = require("../implementation.js");
-const requests = require("../requests.js");
+const { TIMER_MS_MAX, Timer, soon } = require("../base/async.js");
+const { errorOf, refusalOf, warn, warnOnce, withText } = require("../base/errors.js");
+const { failsClosed } = require("../acquisition/implementation.js");
+const requests = require("../formats/requests.js");
 const { isInDoubt, isRefused } = require("./failures.js");
 const { holderOf, looksDead, restOfLease, showsDeath } = require("./item.js");
 const { POLL_MS_MAX, pollForRelease, read } = require("./poll.js");
@@ -18,8 +18,8 @@ const { Watch } = require("./writes.js");
 const NO_REPLY_AHEAD = "DynamoDB has not answered an earlier call of this client for the same lock in time";
 const MAY_STAY_HELD = " (a request may have acquired this fail-closed lock, so it may stay held until it is broken)";
 
-/** @typedef {import("../deadline.js").Deadline} Deadline */
-/** @typedef {import("../implementation.js").Settings} Settings */
+/** @typedef {import("../acquisition/deadline.js").Deadline} Deadline */
+/** @typedef {import("../acquisition/implementation.js").Settings} Settings */
 /** @typedef {import("./waits.js").Terms} Terms */
 /** @typedef {import("./writes.js").Write} Write */
 

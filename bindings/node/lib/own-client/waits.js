@@ -1,7 +1,7 @@
 /* waits.js - how long a waiter of the program's own client waits, and why that may be too short for a dead holder. */
 "use strict";
 
-const { errorOf } = require("../errors.js");
+const { errorOf } = require("../base/errors.js");
 const { looksDead } = require("./item.js");
 
 /* This is DDBLOCK_TAKE_OVER_WAIT_MS of the C library. */
@@ -10,7 +10,7 @@ const TAKE_OVER_WAIT_MS = 60000;
 /* After its wait, a call waits this much longer for the replies to its own client's writes, as it does in the library. */
 const OWN_WRITES_MS_MAX = 5000;
 
-/** @typedef {import("../deadline.js").Deadline} Deadline */
+/** @typedef {import("../acquisition/deadline.js").Deadline} Deadline */
 
 /** @typedef {object} Terms How long to wait. If waitMs is given, it limits the wait instead of retryCount.
  * @property {number} retryCount

@@ -4,7 +4,7 @@
 
 const { inspect, types } = require("util");
 
-/** @typedef {import("../implementation.js").Settings} Settings */
+/** @typedef {import("../acquisition/implementation.js").Settings} Settings */
 
 /** A table's key has only one type, so the text need not show it.
  * @type {(key: unknown) => string} */

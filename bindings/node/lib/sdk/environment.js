@@ -8,7 +8,7 @@
  * releases. Mixing the two environments would send a test's access key with the shell's token, or to the shell's endpoint. */
 "use strict";
 
-const { warnOnce } = require("../errors.js");
+const { warnOnce } = require("../base/errors.js");
 const { loadAddon } = require("../native.js");
 
 const PROFILE_VARIABLES = ["AWS_PROFILE", "AWS_CONFIG_FILE", "HOME"];

@@ -3,9 +3,9 @@
 "use strict";
 
 const { agentOfSdk3, settingsOf } = require("./agent.js");
-const { validationError } = require("../config.js");
-const { warnOnce } = require("../errors.js");
-const { checkNames } = require("../options.js");
+const { validationError } = require("../options/config.js");
+const { warnOnce } = require("../base/errors.js");
+const { checkNames } = require("../options/options.js");
 
 const METHODS = ["get", "put", "delete"];
 const ITEM_METHODS = ["getItem", "putItem", "deleteItem"]; /* The npm package's forks for SDK 3 call these. */

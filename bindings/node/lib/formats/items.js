@@ -7,7 +7,7 @@
 const { isAnyArrayBuffer, isMap, isSet } = require("util").types;
 
 const { mapValues } = require("./attributes.js");
-const { errorOf } = require("./errors.js");
+const { errorOf } = require("../base/errors.js");
 
 /** @typedef {(value: any, path: string) => unknown} Converter */
 

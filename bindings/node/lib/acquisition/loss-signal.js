@@ -1,11 +1,11 @@
 /* loss-signal.js - lock.signal, an AbortSignal that fires when the lock is lost. */
 "use strict";
 
-const { TIMER_MS_MAX } = require("./async.js");
+const { TIMER_MS_MAX } = require("../base/async.js");
 
 class LossSignal
 {
-    /** @type {import("./errors.js").StatusError | undefined} a LockLost error, once the lock is lost */
+    /** @type {import("../base/errors.js").StatusError | undefined} a LockLost error, once the lock is lost */
     loss;
     #controller; /* created when the program first reads lock.signal */
     #leaseTimer;
@@ -28,7 +28,7 @@ class LossSignal
     }
 
     /** Only the first loss counts.
-     * @param {() => import("./errors.js").StatusError} makeLoss */
+     * @param {() => import("../base/errors.js").StatusError} makeLoss */
     fire(makeLoss)
     {
         this.loss ??= makeLoss();

@@ -4,13 +4,13 @@
 const { clearInterval, setInterval } = require("timers"); /* These stay real if a test fakes the global timers. */
 const { inspect, promisify } = require("util");
 
-const { soon } = require("./async.js");
-const { errorOf, outcomeOf, thrownError, warn, warnOnce, withText } = require("./errors.js");
-const { idOf } = require("./id.js");
-const { EVENT, failsClosed } = require("./implementation.js");
+const { soon } = require("../base/async.js");
+const { errorOf, outcomeOf, thrownError, warn, warnOnce, withText } = require("../base/errors.js");
+const { idOf } = require("../formats/id.js");
+const { EVENT, failsClosed } = require("../acquisition/implementation.js");
 const { inTurn } = require("./in-turn.js");
-const { loadAddon } = require("./native.js");
-const requests = require("./requests.js");
+const { loadAddon } = require("../native.js");
+const requests = require("../formats/requests.js");
 
 /* The library has no event for a table that does not answer, so a waiter checks for that at this interval. */
 const UNANSWERED_CHECK_MS = 1000;
@@ -18,7 +18,7 @@ const UNANSWERED_CHECK_MS = 1000;
 /* The library has no status for a lock that it may have left held, so we recognise its message. */
 const MAY_STAY_HELD = /may have acquired this fail-closed lock/;
 
-/** @typedef {import("./errors.js").Status} Status */
+/** @typedef {import("../base/errors.js").Status} Status */
 
 /** Returns the value that goes with an event of the addon: see EVENT in implementation.js.
  * @type {(event: number, status: Status, message: string, token: number) => any} */
@@ -41,7 +41,7 @@ function valueOf(event, status, message, token)
     }
 }
 
-/** @typedef {import("./implementation.js").Implementation} Implementation */
+/** @typedef {import("../acquisition/implementation.js").Implementation} Implementation */
 
 /** One acquisition through the C library.
  * @implements {Implementation} */
@@ -120,7 +120,7 @@ class LibraryLock
     }
 
     /** Once the library has the acquisition, it keeps the deadline itself.
-     * @param {import("./deadline.js").Deadline} deadline */
+     * @param {import("../acquisition/deadline.js").Deadline} deadline */
     errorAtDeadline(deadline)
     {
         return this.#handle === undefined && !this.#failed

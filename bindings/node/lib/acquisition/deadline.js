@@ -1,8 +1,8 @@
 /* deadline.js - the moment at which hardTimeoutMs ends. All locks of one acquireLocks share it. */
 "use strict";
 
-const { TIMER_MS_MAX } = require("./async.js");
-const { errorOf } = require("./errors.js");
+const { TIMER_MS_MAX } = require("../base/async.js");
+const { errorOf } = require("../base/errors.js");
 
 /* As in the library, waiting ends early by a tenth of the hard timeout, but at most by this, to leave time for a reply. */
 const LAST_REPLY_MS_MAX = 250;

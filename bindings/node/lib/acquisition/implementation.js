@@ -7,7 +7,7 @@
  * @typedef {object} Implementation
  * @property {Settings} config The lock's _config, as in requests.js, with its client's options.
  * @property {() => void} start Begins the acquisition.
- * @property {(deadline: import("./deadline.js").Deadline) => import("./errors.js").StatusError | undefined} errorAtDeadline
+ * @property {(deadline: import("./deadline.js").Deadline) => import("../base/errors.js").StatusError | undefined} errorAtDeadline
  * Says why the acquisition has no result yet, or returns undefined if the library is about to report one.
  * @property {(isDone: boolean) => void} release Releases the lock, or cancels the wait.
  * @property {boolean} isUnused Whether the program never got the lock. acquireLocks sets it if a later lock fails.
@@ -30,12 +30,12 @@
  * @property {() => boolean} isLossHeard Whether the program listens to "lost". The Acquisition sets it once the lock is held. */
 
 /** heartbeatPeriodMs and maximumDurationMs may be absent too. They are declared as numbers so that "> 0" can test them.
- * @typedef {Omit<import("../index.js").FailOpenConfig, "dynamodb" | "store"> & {
+ * @typedef {Omit<import("../../index.js").FailOpenConfig, "dynamodb" | "store"> & {
  *     dynamodb?: any, store?: any, partitionKey: string, partitionID: any, sortID?: any, type?: Function, guid?: Buffer,
  *     fencingToken?: number, heartbeatPeriodMs: number, maximumDurationMs: number }} Settings */
 
 /** @typedef {object} Outcome The end of a commit.
- * @property {import("./errors.js").Status} status
+ * @property {import("../base/errors.js").Status} status
  * @property {string} message
  * @property {string} [reply] DynamoDB's JSON, which is always there if the status is CANCELLED. */
 

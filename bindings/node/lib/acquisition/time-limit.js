@@ -4,7 +4,7 @@
  * This file does not stop the heartbeats. The code that sends them treats the option as maxHoldMs. */
 "use strict";
 
-const { TIMER_MS_MAX } = require("./async.js");
+const { TIMER_MS_MAX } = require("../base/async.js");
 
 class TimeLimit
 {

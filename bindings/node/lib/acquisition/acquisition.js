@@ -6,9 +6,9 @@
 const { clearTimeout: clearRealTimeout, setTimeout: setRealTimeout } = require("timers");
 const { inspect } = require("util");
 
-const { TIMER_MS_MAX, bind, later, soon } = require("./async.js");
+const { TIMER_MS_MAX, bind, later, soon } = require("../base/async.js");
 const { CommitQueue } = require("./commit-queue.js");
-const { errorOf, lossOf, refusalOf, warn, withId } = require("./errors.js");
+const { errorOf, lossOf, refusalOf, warn, withId } = require("../base/errors.js");
 const { EVENT, failsClosed } = require("./implementation.js");
 const { LossSignal } = require("./loss-signal.js");
 const { PendingCall } = require("./pending-call.js");
@@ -187,7 +187,7 @@ class Acquisition
     };
 
     /** Adds the lock's id to our own errors for a busy or lost lock, and returns anything else unchanged.
-     * @param {import("./errors.js").StatusError} [error] */
+     * @param {import("../base/errors.js").StatusError} [error] */
     #named(error)
     {
         return error?.status === "NOT_ACQUIRED" || error?.status === "LOST" ? withId(error, this.id) : error;
@@ -271,7 +271,7 @@ class Acquisition
 
     /** The library releases a lost lock itself, but own-client.js leaves that to the program, which may never do it. Unless
      * the cause is the end of the lease, the lock may be held for another lease, so close() must still find it.
-     * @param {import("./errors.js").StatusError} cause */
+     * @param {import("../base/errors.js").StatusError} cause */
     #forgetOnceExpired(cause)
     {
         if (this.impl.reportsExpiry)

@@ -1,7 +1,7 @@
 /* options.js - checks the options of an acquisition. None is ignored silently. */
 "use strict";
 
-const { errorOf, needsLibrary, warnIgnored, warnOnce } = require("./errors.js");
+const { errorOf, needsLibrary, warnIgnored, warnOnce } = require("../base/errors.js");
 
 const duration = { must: "a number of milliseconds, 0 or more", isValid: ms => typeof ms === "number" && ms >= 0 };
 const timeLeft = { must: "a number of milliseconds", isValid: ms => typeof ms === "number" && !Number.isNaN(ms) };

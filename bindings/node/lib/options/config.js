@@ -3,9 +3,9 @@
  * It reports all faults in one error, which has the same name and wording as in the npm package. */
 "use strict";
 
-const { errorOf, warnIgnored } = require("./errors.js");
+const { errorOf, warnIgnored } = require("../base/errors.js");
 const { pick } = require("./options.js");
-const { Store } = require("./store.js");
+const { Store } = require("../store.js");
 
 const RESERVED = ["fencingToken", "leaseDurationMs", "lockAcquiredTimeUnixMs", "owner", "guid"];
 

@@ -3,7 +3,7 @@
 
 const { isUint8Array } = require("util").types;
 
-const { errorOf } = require("./errors.js");
+const { errorOf } = require("../base/errors.js");
 
 /* Converts a partition key or sort key to the form that the addon takes. */
 function keyOf(value, name)
@@ -24,7 +24,7 @@ function keyOf(value, name)
 }
 
 /** Returns the id in a lock's _config, in the form that the addon takes.
- * @param {import("./implementation.js").Settings} config */
+ * @param {import("../acquisition/implementation.js").Settings} config */
 function idOf({ partitionID, sortKey, sortID })
 {
     return [keyOf(partitionID, "partition key"), sortKey === undefined ? undefined : keyOf(sortID, "sort key")];

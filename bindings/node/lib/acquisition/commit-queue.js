@@ -1,7 +1,7 @@
 /* commit-queue.js - the commits of one lock that have not settled, and the rule that a job with such a commit is not done. */
 "use strict";
 
-const { commitError } = require("./errors.js");
+const { commitError } = require("../base/errors.js");
 
 const TOO_EARLY = {
     withLock: "the work of withLock has returned before its commit",

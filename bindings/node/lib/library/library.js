@@ -3,12 +3,12 @@
 
 const { promisify } = require("util");
 
-const { errorOf, thrownError, warnOnce } = require("./errors.js");
-const { loadAddon } = require("./native.js");
-const { ClientHandle } = require("./pool/client-handle.js");
-const { connectionFor } = require("./pool/connection.js");
-const { fakesItemMethods, isMock, placeOf, warnIfBypassed } = require("./sdk/place.js");
-const { optionsWithCredentials } = require("./store.js");
+const { errorOf, thrownError, warnOnce } = require("../base/errors.js");
+const { loadAddon } = require("../native.js");
+const { ClientHandle } = require("../pool/client-handle.js");
+const { connectionFor } = require("../pool/connection.js");
+const { fakesItemMethods, isMock, placeOf, warnIfBypassed } = require("../sdk/place.js");
+const { optionsWithCredentials } = require("../store.js");
 
 /* The library has one status for many failures, so these kinds are recognised by their messages. */
 const NO_DESCRIPTORS = /too many open files|no file descriptor/i;

@@ -4,9 +4,9 @@
 
 const { inspect } = require("util");
 
-const { warn, warnAtExit } = require("./errors.js");
-const { atExit } = require("./native.js");
-const { isInDoubt } = require("./own-client/failures.js");
+const { warn, warnAtExit } = require("../base/errors.js");
+const { atExit } = require("../native.js");
+const { isInDoubt } = require("../own-client/failures.js");
 
 /** @typedef {import("./acquisition.js").Acquisition} Acquisition */
 

@@ -1,7 +1,7 @@
 /* pending-call.js - a program's call to acquire a lock, until it has its result. */
 "use strict";
 
-const { errorOf } = require("./errors.js");
+const { errorOf } = require("../base/errors.js");
 
 /** @typedef {import("./deadline.js").Deadline} Deadline */
 
