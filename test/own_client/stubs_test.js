@@ -204,6 +204,3 @@ test("withLock runs its work if the clock returns nothing", () => assertPrints(`
 test("the guid is what randomBytes returns", () => assertPrints(`
     require("crypto").randomBytes = size => Buffer.alloc(size, 7);
     open({ put: ({ Item }) => console.log(Item.guid.equals(Buffer.alloc(64, 7))) }).acquireLock("a");`, "true\n"));
-
-test("a spy sees two arguments in the callback of a failed acquisition", () => assertPrints(`
-    open({ get: (_, done) => done("denied") }).acquireLock("a", (...all) => console.log(all));`, "[ 'denied', undefined ]\n"));

@@ -144,7 +144,7 @@ class Acquisition
             const reason = this.#call.reasonFor(this.#letGo ? undefined : this.#named(error));
 
             this.#giveUp({ isUnheard: true });
-            callback(reason, undefined);
+            callback(reason);
         }
     }
 

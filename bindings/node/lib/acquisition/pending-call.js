@@ -58,7 +58,7 @@ class PendingCall
     /** @param {unknown} error */
     fail(error)
     {
-        this.drop()?.(this.reasonFor(error), undefined); /* A test's spy may compare the number of arguments. */
+        this.drop()?.(this.reasonFor(error));
     }
 }
 
