@@ -6,13 +6,14 @@ import inspect
 import logging
 import pickle
 import threading
+import time
 import types
 import warnings
 from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass
 from datetime import date, timedelta
-from typing import Callable
+from typing import Any, Callable
 
 import pytest
 from forms import DECORATORS, Form, finish, member
@@ -54,7 +55,9 @@ def test_skip_returns_none_if_the_lock_is_busy_or_the_run_is_done(
         return work(inner)
 
     def call(store: Store, *arguments: str) -> object:
-        job = store.lock("job", once_per=3600, skip=True)(work_async if is_async else work)
+        job = store.lock("job", once_per=3600, skip=True, timeout=0)(
+            work_async if is_async else work
+        )
         return asyncio.run(job(*arguments)) if is_async else job(*arguments)
 
     caplog.set_level(logging.INFO, "ddblock")
@@ -73,6 +76,35 @@ def test_skip_waits_if_it_has_a_timeout(locks: Store, others: Store) -> None:
     lock = pickle.loads(pickle.dumps(locks.lock("a", timeout=PATIENCE, skip=True)))
     threading.Timer(0.3, others.lock("a").acquire().release).start()
     assert lock(lambda: "ran")() == "ran"
+
+
+@both_decorators
+def test_a_skipping_job_takes_over_from_a_worker_that_has_just_died(table: str, hold: Form) -> None:
+    with ddblock.dynamodb(table, lease=1, heartbeat=0) as dead, ddblock.dynamodb(table) as locks:
+        dead.lock("m", run_number=1).acquire()
+        assert hold(locks, lambda held: held.token, run_number=1, skip=True) == 2
+
+
+@pytest.mark.parametrize(
+    ("options", "waits"),
+    [
+        ({"once_per": 3600}, True),
+        ({"run_number": lambda: 1, "hard_timeout": PATIENCE}, True),
+        ({"run_number": 1, "timeout": 0}, False),
+        ({"once_per": 3600, "again": True}, False),
+        ({"every": 3600}, False),
+        ({}, False),
+    ],
+)
+def test_only_a_job_that_runs_once_waits_a_lease_before_it_skips(
+    options: dict[str, Any], waits: bool
+) -> None:
+    lease = 1.5 if waits else 10 * PATIENCE
+    with ddblock.memory(lease=lease) as locks, locks.lock("a"):
+        began = time.monotonic()
+        assert locks.lock("a", skip=True, **options)(lambda: "ran")() is None
+        took = time.monotonic() - began
+    assert 0.9 * lease < took < 6 * lease if waits else took < PATIENCE
 
 
 def test_name_and_run_number_may_be_functions(locks: Store) -> None:
