@@ -8,9 +8,9 @@ import pickle
 import threading
 import time
 import types
-import warnings
 from collections.abc import AsyncIterator, Iterator
-from contextlib import asynccontextmanager, contextmanager
+from concurrent.futures import Future
+from contextlib import asynccontextmanager, contextmanager, nullcontext
 from dataclasses import dataclass
 from datetime import date, timedelta
 from typing import Any, Callable
@@ -170,12 +170,12 @@ class Reports:
     "function",
     [
         lambda day: day,
-        Reports(),
+        functools.partial(Reports()),
         Reports().__call__,
         functools.partial(lambda database, day: day, "database"),
         functools.partial(Reports().__call__),
     ],
-    ids=["function", "object", "method", "partial", "partial method"],
+    ids=["function", "partial object", "method", "partial", "partial method"],
 )
 def test_a_wrong_call_does_not_use_up_a_run(memory: Store, function: Callable[..., int]) -> None:
     report = memory.lock("a", run_number=1, at_most_once=True)(function)
@@ -184,9 +184,20 @@ def test_a_wrong_call_does_not_use_up_a_run(memory: Store, function: Callable[..
     assert report(5) == 5
 
 
+class Task:
+    """Like a task queue's decorator, it gives workers the function that is below it."""
+
+    def __init__(self, function: Callable[..., object]) -> None:
+        self.run = function
+        functools.update_wrapper(self, function)
+
+    def __call__(self, *args: object) -> object:
+        return self.run(*args)
+
+
 @pytest.mark.parametrize("name", ["a", "a-{day}"])
-@pytest.mark.parametrize("kind", [property, classmethod, functools.cached_property])
-def test_what_cannot_be_called_is_refused_at_once(memory: Store, name: str, kind: type) -> None:
+@pytest.mark.parametrize("kind", [property, classmethod, functools.cached_property, Task])
+def test_what_is_not_a_function_is_refused_at_once(memory: Store, name: str, kind: type) -> None:
     with pytest.raises(TypeError, match=f"cannot decorate a {kind.__name__}, .* directly above"):
         memory.lock(name)(kind(lambda day: day))
 
@@ -257,6 +268,50 @@ def test_a_job_that_returns_its_work_as_a_generator_is_not_done(memory: Store, h
 
 
 @pytest.mark.parametrize("is_async", [False, True])
+@pytest.mark.parametrize("kind", [Future, asyncio.Future], ids=["thread", "asyncio"])
+@pytest.mark.parametrize("state", ["pending", "cancelled", "failed", "succeeded"])
+def test_a_job_that_returns_a_future_is_done_only_if_that_has_succeeded(
+    memory: Store, is_async: bool, kind: type, state: str
+) -> None:
+    async def main() -> None:
+        future, failure = kind(), KeyError()
+        if state == "cancelled":
+            future.cancel()
+        elif state == "failed":
+            future.set_exception(failure)
+        elif state == "succeeded":
+            future.set_result(1)
+
+        async def work_async() -> object:
+            return future
+
+        async def call(**options: Any) -> object:
+            lock = memory.lock("a", **options)
+            return await lock(work_async)() if is_async else lock(lambda: future)()
+
+        assert await call() is future
+        if state == "succeeded":
+            assert await call(run_number=1) is future
+        else:
+            with pytest.raises(TypeError, match="future that has not succeeded") as raised:
+                await call(run_number=1)
+            assert raised.value.__cause__ is (failure if state == "failed" else None)
+
+    asyncio.run(main())
+    assert bool(memory.show("a").done) == (state == "succeeded")
+
+
+def test_an_async_job_that_returns_a_coroutine_is_not_done(memory: Store) -> None:
+    @memory.lock("a", run_number=1)
+    async def job() -> object:
+        return asyncio.sleep(0)
+
+    with pytest.raises(TypeError, match="has returned a coroutine"):
+        asyncio.run(job())
+    assert not memory.show("a").done
+
+
+@pytest.mark.parametrize("is_async", [False, True])
 def test_each_call_has_its_own_arguments_and_current_lock(memory: Store, is_async: bool) -> None:
     def work(team: str, *, day: int = 5) -> object:
         return ddblock.current_lock().name, 10 // day
@@ -294,6 +349,11 @@ class Plain:
     id = 7
 
 
+class Printable:
+    def __str__(self) -> str:
+        return "7"
+
+
 @dataclass
 class Record:
     part: object
@@ -307,16 +367,16 @@ class Record:
         ("{x.part}", Record(lambda: 1), "memory address"),
         ("{x}", {"a", "b"}, "order of a set"),
         ("{x}", Record({"key": (frozenset("ab"),)}), "order of a set"),
+        ("{x!r}", Printable(), "memory address"),
+        ("{{{x!s:>{x}}", Printable(), None),
         ("{x.id}", Plain(), None),
         ("{x}", "<a string at 0x1f> {}", None),
         ("{x}", Record({"day": date(2030, 1, 1)}), None),
     ],
 )
-def test_a_name_that_differs_between_processes_warns(
-    name: ddblock.Name, value: object, cause: object
+def test_a_name_that_differs_between_processes_is_refused(
+    memory: Store, name: ddblock.Name, value: object, cause: Any
 ) -> None:
-    with ddblock.memory() as locks, warnings.catch_warnings(record=True) as caught:
-        warnings.simplefilter("always", RuntimeWarning)
-        locks.lock(name)(lambda x: x)(value)
-    found = [(cause in str(each.message), each.filename) for each in caught]
-    assert found == ([(True, __file__)] if cause else [])
+    with pytest.raises(ddblock.InvalidArgument, match=cause) if cause else nullcontext():
+        memory.lock(name)(lambda x: x)(value)
+    assert len(memory.list()) == (0 if cause else 1)
