@@ -1,6 +1,7 @@
 """A lock as a decorator."""
 
 import asyncio
+import contextvars
 import functools
 import inspect
 import logging
@@ -9,7 +10,7 @@ import threading
 import time
 import types
 from collections.abc import AsyncIterator, Iterator
-from concurrent.futures import Future
+from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import asynccontextmanager, contextmanager, nullcontext
 from dataclasses import dataclass
 from datetime import date, timedelta
@@ -20,7 +21,7 @@ from forms import DECORATORS, Form, finish, member
 from support import PATIENCE, break_lock
 
 import ddblock
-from ddblock import Store
+from ddblock import Store, _decorator
 
 both_decorators = pytest.mark.parametrize("hold", DECORATORS, ids=str)
 
@@ -333,6 +334,25 @@ def test_each_call_has_its_own_arguments_and_current_lock(memory: Store, is_asyn
     assert asyncio.run(outer("b", day=1)) == (("b", "day 1"), 10)
     with pytest.raises(ZeroDivisionError):
         asyncio.run(outer("a", day=0))
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+def test_a_pools_thread_does_not_get_the_lock_of_the_call_that_started_it(
+    memory: Store, is_async: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def work() -> object:
+        # This stands for the context that a thread inherits on free-threaded Python 3.14.
+        inherited = contextvars.copy_context()
+        with ThreadPoolExecutor() as pool, pytest.raises(RuntimeError, match="own thread"):
+            pool.submit(inherited.run, ddblock.current_lock).result()
+        return ddblock.current_lock().name
+
+    async def work_async() -> object:
+        return work()
+
+    flags = types.SimpleNamespace(thread_inherit_context=1)
+    monkeypatch.setattr(_decorator, "sys", types.SimpleNamespace(flags=flags))
+    assert finish(memory.lock("a")(work_async if is_async else work)()) == "a"
 
 
 @both_decorators
