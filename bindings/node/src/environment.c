@@ -1,16 +1,9 @@
-/* environment.c - copies HOME and AWS's variables for the library, from the process or from
- * JavaScript. lib/sdk/environment.js chooses between the two. */
+/* environment.c - copies the variables from lib/sdk/environment.js for the library. */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/auxv.h>
-#include <unistd.h>
 
 #include "values.h"
-
-static bool is_for_aws(const char *variable)
-{
-    return strncmp(variable, "AWS_", 4) == 0 || strncmp(variable, "HOME=", 5) == 0;
-}
 
 static bool throw_no_memory(napi_env env)
 {
@@ -38,13 +31,11 @@ bool environment_copy(napi_env env, char *const *from, char ***ret_variables)
     if (variables == NULL) {
         return throw_no_memory(env);
     }
-    for (size_t i = 0, kept = 0; i < count; i++) {
-        if (from[i] != NULL && is_for_aws(from[i])) {
-            variables[kept] = strdup(from[i]);
-            if (variables[kept++] == NULL) {
-                environment_wipe(variables);
-                return throw_no_memory(env);
-            }
+    for (size_t i = 0; i < count; i++) {
+        variables[i] = strdup(from[i]);
+        if (variables[i] == NULL) {
+            environment_wipe(variables);
+            return throw_no_memory(env);
         }
     }
     *ret_variables = variables;
@@ -79,32 +70,11 @@ static bool copy_array(napi_env env, napi_value array, char ***ret_variables)
 bool environment_read(napi_env env, napi_value options, char ***ret_variables)
 {
     napi_value array = NULL;
-    napi_valuetype type = napi_undefined;
 
     /* As with secure_getenv(3), a set-uid program has no variables. */
     if (getauxval(AT_SECURE) != 0) {
         return environment_copy(env, NULL, ret_variables);
     }
-    if (!values_check(env, napi_get_named_property(env, options, "variables", &array)) ||
-        !values_check(env, napi_typeof(env, array, &type))) {
-        return false;
-    }
-    return type == napi_undefined ? environment_copy(env, environ, ret_variables)
-                                  : copy_array(env, array, ret_variables);
-}
-
-/* getenv(name): returns a variable of the process, or "" if it is not set. */
-napi_value environment_getenv(napi_env env, napi_callback_info info)
-{
-    napi_value argument = NULL;
-    const char *value = NULL;
-    char *name = NULL;
-
-    if (!values_arguments(env, info, 1, &argument) || !values_string(env, argument, &name) ||
-        name == NULL) {
-        return NULL;
-    }
-    value = getenv(name);
-    free(name);
-    return values_text(env, value != NULL ? value : "");
+    return values_check(env, napi_get_named_property(env, options, "variables", &array)) &&
+           copy_array(env, array, ret_variables);
 }

@@ -20,7 +20,6 @@ const keys = id => ({ AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: "made-up" })
 const OWN = { ...keys("own"), AWS_REGION: "eu-west-1" };
 const AS_THE_SHELL = "prod developer us-west-2";
 const AS_THE_TEST = "test own eu-west-1";
-const IGNORED = /^the locks ignore process\.env\.(\w+), because process\.env is a copy.*/;
 const LATE = /^the locks ignore the endpoint in process\.env, because it was set after.*/;
 
 function setEnvironment(variables)
@@ -31,7 +30,7 @@ function setEnvironment(variables)
 }
 
 /* Runs a case in the developer's shell, with a new copy of the package, which has not yet warned. In
- * expect(requests, ...warnings), a warning is the name of an ignored variable, or "late". */
+ * expect(requests, ...warnings), "late" stands for the warning about a late endpoint. */
 function inShell(name, run)
 {
     test(name, async t =>
@@ -39,7 +38,7 @@ function inShell(name, run)
         const places = await startPlaces(t, support.ENDPOINT);
         const warnings = [];
 
-        t.mock.method(process, "emitWarning", message => warnings.push(message.replace(IGNORED, "$1").replace(LATE, "late")));
+        t.mock.method(process, "emitWarning", message => warnings.push(message.replace(LATE, "late")));
         t.after(() => setEnvironment(ORIGINAL));
         setEnvironment(places.shell);
         Object.keys(require.cache).filter(file => file.startsWith(LIB)).forEach(file => delete require.cache[file]);
@@ -90,27 +89,30 @@ withCopy("an endpoint may have values that are not strings", ({ testUrl }) => ({
 }), AS_THE_TEST);
 
 withCopy("no changes is silent", () => ({}), AS_THE_SHELL);
-withCopy("fewer variables moves nothing", ({ testUrl }) => ({ real: { ...OWN, AWS_ENDPOINT_URL: testUrl } }), AS_THE_TEST);
-withCopy("the endpoint of the process moves nothing",
-    ({ prodUrl }) => ({ real: { AWS_ENDPOINT_URL: prodUrl }, copy: { ...keys("own"), AWS_ENDPOINT_URL: prodUrl } }),
-    AS_THE_SHELL, "AWS_ACCESS_KEY_ID");
-withCopy("an endpoint for S3 moves nothing",
-    ({ testUrl }) => ({ copy: { ...keys("own"), AWS_ENDPOINT_URL_S3: testUrl } }), AS_THE_SHELL, "AWS_ACCESS_KEY_ID");
-withCopy("settings that an SDK client passes on is silent",
-    ({ testUrl, otherHome }) => ({ copy: { ...OWN, HOME: otherHome }, dynamodb: () => new DynamoDB({ endpoint: testUrl }) }), AS_THE_TEST);
-withCopy("a profile warns if an SDK client has no endpoint",
-    () => ({ copy: { AWS_PROFILE: "admin" }, dynamodb: () => new DynamoDB({}) }), "prod admin us-west-2", "AWS_PROFILE");
+withCopy("fewer variables ignores those of the process",
+    ({ testUrl }) => ({ real: { ...OWN, AWS_ENDPOINT_URL: testUrl } }), AS_THE_SHELL);
+withCopy("keys and a region, but no endpoint, uses them", () => ({ copy: OWN }), "prod own eu-west-1");
+withCopy("a profile uses it", () => ({ copy: { AWS_PROFILE: "admin" } }), "prod admin us-west-2");
+withCopy("another HOME uses its files", ({ otherHome }) => ({ copy: { HOME: otherHome } }), "prod other us-west-2");
+withCopy("an endpoint for S3 moves nothing", ({ testUrl }) => ({ copy: { AWS_ENDPOINT_URL_S3: testUrl } }), AS_THE_SHELL);
 
-inShell("each setting of a copy without an endpoint is ignored, with one warning", async ({ ddblock, shell, expect }) =>
+inShell("with ignoreConfiguredEndpointUrls, the locks go where the SDK's requests go", async ({ ddblock, prodUrl, testUrl, expect }) =>
 {
-    for (const name of ["AWS_REGION", "AWS_DEFAULT_REGION", "AWS_ACCESS_KEY_ID", "AWS_ROLE_ARN", "AWS_PROFILE", "HOME",
-        "AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE", "AWS_CONTAINER_CREDENTIALS_FULL_URI",
-        "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", "AWS_USE_FIPS_ENDPOINT",
-        "AWS_USE_DUALSTACK_ENDPOINT"])
+    /* Here the server "test" stands in for AWS's own endpoint. */
+    const endpointProvider = ({ Endpoint = testUrl }) => ({ url: new URL(Endpoint) });
+
+    REAL.AWS_ENDPOINT_URL = prodUrl;
+    for (const [options, expected] of [
+        [{ ignoreConfiguredEndpointUrls: true }, "test developer us-west-2"],
+        [{ ignoreConfiguredEndpointUrls: true, endpoint: prodUrl }, AS_THE_SHELL],
+        [{}, AS_THE_SHELL]
+    ])
     {
-        process.env = { ...shell, [name]: "another" };
-        await useTable(ddblock);
-        expect(AS_THE_SHELL, name);
+        const dynamodb = new DynamoDB({ endpointProvider, ...options });
+
+        await useTable(ddblock, dynamodb);
+        await dynamodb.listTables({});
+        expect(expected);
     }
 });
 
@@ -134,7 +136,7 @@ inShell("a copy with a bad value fails, and sends nothing", async ({ ddblock, sh
     expect("");
 });
 
-inShell("only an endpoint moves a worker's locks", async ({ shell, testUrl, expect }) =>
+inShell("a worker's locks follow its own variables", async ({ shell, testUrl, expect }) =>
 {
     const program = `require(${JSON.stringify(require.resolve("./places.js"))}).useTable(require(${JSON.stringify(support.PACKAGE)}))`;
     const run = env => once(new Worker(program, { eval: true, env: { ...shell, ...OWN, ...env } }), "exit");
@@ -142,7 +144,7 @@ inShell("only an endpoint moves a worker's locks", async ({ shell, testUrl, expe
     await run({ AWS_ENDPOINT_URL: testUrl });
     expect(AS_THE_TEST);
     await run({});
-    expect(AS_THE_SHELL);
+    expect("prod own eu-west-1");
 });
 
 inShell("a store that is reopened keeps its first variables, in silence", async ({ ddblock, shell, prodUrl, testUrl, expect }) =>

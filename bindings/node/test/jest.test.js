@@ -70,11 +70,11 @@ for (const [name, runner] of Object.entries({ ...WITH_COPIES, "vitest's forks": 
 
 for (const [name, runner] of Object.entries(WITH_COPIES))
 {
-    test(`under ${name}, keys without an endpoint reach only the SDK's client, and the user sees a warning`, async t =>
+    test(`under ${name}, keys without an endpoint sign the requests of the locks too`, async t =>
     {
         const { shell, seen } = await startPlaces(t, support.ENDPOINT);
 
-        assert.match(await runWith(runner, shell, KEYS), /DdblockWarning: the locks ignore process.env.AWS_ACCESS_KEY_ID/);
-        assert.strictEqual(seen(), "prod developer us-west-2, prod own us-west-2");
+        await runWith(runner, shell, KEYS);
+        assert.strictEqual(seen(), "prod own us-west-2");
     });
 }

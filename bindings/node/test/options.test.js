@@ -139,7 +139,7 @@ test("region, keys, session token and profile", async () =>
     delete process.env.AWS_ACCESS_KEY_ID;
     delete process.env.AWS_SECRET_ACCESS_KEY;
     const profile = await refused({ region: "eu-west-3", profile: "other" });
-    process.env = environment;
+    Object.assign(process.env, environment);
     fs.rmSync(dir, { recursive: true });
     assert.match(profile.authorization, /Credential=AKIDTWO\//);
 });

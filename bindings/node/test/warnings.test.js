@@ -141,7 +141,7 @@ test("a mocked send of SDK 3 causes one warning, and the locks reach the table",
 
 /* Runs a program with SDK 3, in which use(config) takes a lock with each of two clients. The environment leads to the
  * emulator. Resolves to the warnings, and to the token that the table has afterwards. */
-async function outcomeOf(program, env = {})
+async function outcomeOf(program)
 {
     const id = randomUUID();
     const { out, code } = await support.run(`
@@ -154,7 +154,7 @@ async function outcomeOf(program, env = {})
         }
         ${program}`, { env: {
         AWS_ENDPOINT_URL_DYNAMODB: support.ENDPOINT, AWS_REGION: "us-east-1",
-        AWS_ACCESS_KEY_ID: support.KEYS.accessKeyId, AWS_SECRET_ACCESS_KEY: support.KEYS.secretAccessKey, ...env
+        AWS_ACCESS_KEY_ID: support.KEYS.accessKeyId, AWS_SECRET_ACCESS_KEY: support.KEYS.secretAccessKey
     } });
 
     assert.strictEqual(code, 0, out);
@@ -178,22 +178,6 @@ test("a fake with the methods that the forks call causes one warning, and the lo
         assert.match(warnings, /^.*real table.*memoryStore.*$/);
         assert.strictEqual(token, 2);
     }
-});
-
-test("ignoreConfiguredEndpointUrls moves no lock, and causes one warning if an endpoint is configured", async () =>
-{
-    /* The region "local" keeps even a wrong request on this machine. */
-    const sdk = more => `dynamodb: new DynamoDB({ ignoreConfiguredEndpointUrls: true, region: "local", ${more} })`;
-    const opening = more => `new FailOpen({ ...${JSON.stringify(CONFIG)}, ${sdk(more)} })`;
-    const { warnings } = await outcomeOf(`(async () => {
-        await ${opening(`endpoint: "${support.ENDPOINT}"`)}.createTable({ ifNotExists: true });
-        await use({ ${sdk("")} });
-        assert.equal((await ${opening(`endpoint: "${support.ENDPOINT}"`)}.showLock(id)).fencingToken, 2);
-    })()`);
-
-    assert.match(warnings, /^.*ignoreConfiguredEndpointUrls.*Give the client an endpoint.*$/);
-    assert.strictEqual((await outcomeOf(opening(`endpoint: "${support.ENDPOINT}"`))).warnings, "");
-    assert.strictEqual((await outcomeOf(opening(""), { AWS_ENDPOINT_URL_DYNAMODB: undefined, AWS_ENDPOINT_URL: undefined })).warnings, "");
 });
 
 support.mustEnd();

@@ -129,8 +129,9 @@ function placeOfSdk2(service)
     };
 }
 
-/* Returns the endpoint that a client of SDK 3 was given, or the one for its FIPS and dual-stack settings. Otherwise
- * returns undefined, and the library finds the same endpoint as the SDK. */
+/* Returns the endpoint that a client of SDK 3 was given, or the one that its own settings choose (see
+ * getEndpointFromInstructions.js in @smithy/core). Otherwise returns undefined, and the library finds the same endpoint
+ * as the SDK. */
 async function endpointOfSdk3(config, region)
 {
     const given = await config.endpoint?.();
@@ -141,7 +142,7 @@ async function endpointOfSdk3(config, region)
     {
         return `${given.protocol}//${given.hostname}${given.port ? `:${given.port}` : ""}${given.path ?? ""}`;
     }
-    return UseFIPS || UseDualStack
+    return UseFIPS || UseDualStack || config.ignoreConfiguredEndpointUrls
         ? config.endpointProvider({ Region: region, UseFIPS, UseDualStack }).url.href : undefined;
 }
 
@@ -152,15 +153,6 @@ async function placeOfSdk3(config)
     const endpoint = await endpointOfSdk3(config, region);
     const agent = await agentOfSdk3(config.requestHandler, endpoint);
 
-    /* Obeying this option would move the locks, which would then not exclude the processes of earlier releases.
-     * serviceConfiguredEndpoint reads the environment and the profile (resolveEndpointConfig.js in @smithy/core). */
-    if (endpoint === undefined && config.ignoreConfiguredEndpointUrls &&
-        await config.serviceConfiguredEndpoint?.().catch(() => undefined))
-    {
-        warnOnce("ddblock does not obey the SDK client's ignoreConfiguredEndpointUrls, so the locks go to the endpoint " +
-            "in the environment or profile. Give the client an endpoint, or set AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true. " +
-            "If that moves the locks, first stop all processes that use them");
-    }
     return {
         region,
         endpoint,
