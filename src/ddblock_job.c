@@ -47,16 +47,16 @@ ddblock_status ddblock_lock_set_result(ddblock_lock *lock, ddblock_result result
     return DDBLOCK_OK;
 }
 
-ddblock_status show_with_schedule(ddblock_store *store, const ddblock_id *id,
-                                  ddblock_info *ret_info, ddblock_job *ret_job,
-                                  struct job_schedule *ret_schedule, ddblock_error *error)
+static ddblock_status read_job(ddblock_store *store, const ddblock_id *id, int64_t timeout_ms,
+                               ddblock_info *ret_info, ddblock_job *ret_job,
+                               struct job_schedule *ret_schedule, ddblock_error *error)
 {
     ddblock_status status = check(engine_of(store), error, "store", store, "id", id, "ret_info",
                                   ret_info, "ret_job", ret_job, NULL);
     struct shown_job shown;
 
     if (status == DDBLOCK_OK) {
-        status = inspect_show(engine_of(store), id, ret_info, &shown, error);
+        status = inspect_show(engine_of(store), id, timeout_ms, ret_info, &shown, error);
     }
     if (status == DDBLOCK_OK) {
         *ret_job = shown.job;
@@ -65,16 +65,30 @@ ddblock_status show_with_schedule(ddblock_store *store, const ddblock_id *id,
     return status;
 }
 
-ddblock_status ddblock_show_job(ddblock_store *store, const ddblock_id *id, ddblock_info *ret_info,
-                                ddblock_job *ret_job, ddblock_error *error)
+ddblock_status show_with_schedule(ddblock_store *store, const ddblock_id *id,
+                                  ddblock_info *ret_info, ddblock_job *ret_job,
+                                  struct job_schedule *ret_schedule, ddblock_error *error)
+{
+    return read_job(store, id, DDBLOCK_FOREVER, ret_info, ret_job, ret_schedule, error);
+}
+
+ddblock_status ddblock_show_job_within(ddblock_store *store, const ddblock_id *id,
+                                       int64_t timeout_ms, ddblock_info *ret_info,
+                                       ddblock_job *ret_job, ddblock_error *error)
 {
     struct job_schedule schedule;
-    ddblock_status status = show_with_schedule(store, id, ret_info, ret_job, &schedule, error);
+    ddblock_status status = read_job(store, id, timeout_ms, ret_info, ret_job, &schedule, error);
 
     if (status == DDBLOCK_OK) {
         *ret_info = info_after_pause(ret_info, clock_wall_ms());
     }
     return status;
+}
+
+ddblock_status ddblock_show_job(ddblock_store *store, const ddblock_id *id, ddblock_info *ret_info,
+                                ddblock_job *ret_job, ddblock_error *error)
+{
+    return ddblock_show_job_within(store, id, DDBLOCK_FOREVER, ret_info, ret_job, error);
 }
 
 const struct job_schedule *list_schedule(const ddblock_list *list)

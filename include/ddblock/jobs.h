@@ -129,6 +129,13 @@ DDBLOCK_API ddblock_status ddblock_show_job(ddblock_store *store, const ddblock_
                                             ddblock_info *ret_info, ddblock_job *ret_job,
                                             ddblock_error *error);
 
+/* Like ddblock_show_job, with the timeout of ddblock_show_within.
+ *
+ * Returns what ddblock_show_within does. */
+DDBLOCK_API ddblock_status ddblock_show_job_within(ddblock_store *store, const ddblock_id *id,
+                                                   int64_t timeout_ms, ddblock_info *ret_info,
+                                                   ddblock_job *ret_job, ddblock_error *error);
+
 /* Returns the job of the entry that ddblock_list_next has just returned. It is valid as long as
  * the entry. */
 DDBLOCK_API const ddblock_job *ddblock_list_job(const ddblock_list *list);

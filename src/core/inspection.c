@@ -7,13 +7,16 @@
 #include "base/status.h"
 #include "core/machine_internal.h"
 
+static struct instant deadline_of(const struct inspection *inspection)
+{
+    return inspection->deadline.ns != 0 ? inspection->deadline : INSTANT_NEVER;
+}
+
 static void send_request(struct inspection *inspection, const struct event *event,
                          struct effects *effects, enum request_kind kind)
 {
     struct request *request = &effects->request;
-    int64_t reply_ms = inspection->reply_ms > 0 && inspection->reply_ms < REPLY_MS_MAX
-                           ? inspection->reply_ms
-                           : REPLY_MS_MAX;
+    struct instant deadline = deadline_of(inspection);
 
     if (!inspection->guid_chosen) {
         inspection->guid = *event->fresh;
@@ -27,8 +30,11 @@ static void send_request(struct inspection *inspection, const struct event *even
     request->observed = inspection->observed;
     request->observed_token = inspection->observed_token;
     request->wall_ms = event->wall_ms;
-    request->give_up_at = instant_add(event->now, duration_from_ms(reply_ms));
-    request->patient_until = instant_add(event->now, duration_from_ms(PATIENT_MS));
+    request->give_up_at =
+        instant_min(deadline, instant_add(event->now, duration_from_ms(REPLY_MS_MAX)));
+    request->patient_until =
+        instant_min(deadline, instant_add(event->now, duration_from_ms(PATIENT_MS)));
+    request->timed = !instant_is_never(deadline);
     inspection->under_way = kind;
 }
 
@@ -80,7 +86,14 @@ static void retry_or_end(struct inspection *inspection, const struct event *even
                          enum request_kind kind)
 {
     ddblock_status status = event->outcome->status;
+    struct instant deadline = deadline_of(inspection);
 
+    if (status == DDBLOCK_UNAVAILABLE && !instant_before(event->now, deadline)) {
+        inspection->timed_out = true;
+        inspection->cut_short = inspection->failures > 0;
+        end(inspection, inspection->cut_short ? inspection->status : status);
+        return;
+    }
     if (request_is_write(kind) && event->outcome->kind == OUTCOME_IN_DOUBT) {
         inspection->in_doubt = true;
     }
@@ -88,10 +101,12 @@ static void retry_or_end(struct inspection *inspection, const struct event *even
     if (!pace_may_retry(inspection->failures, inspection->tries, event) ||
         (event->outcome->kind == OUTCOME_FAILED && !status_is_retryable(status))) {
         end(inspection, inspection->in_doubt ? DDBLOCK_IN_DOUBT : status);
-    } else {
-        inspection->resume_at =
-            instant_add(event->now, pace_retry(inspection->failures, status, event));
+        return;
     }
+    inspection->status = status;
+    inspection->resume_at =
+        instant_add(event->now, pace_retry(inspection->failures, status, event));
+    inspection->timed_out = inspection->ended = !instant_before(inspection->resume_at, deadline);
 }
 
 static void handle_reply(struct inspection *inspection, const struct event *event,
@@ -131,6 +146,8 @@ struct effects inspection_step(struct inspection *inspection, const struct event
     }
     if (!inspection->ended && inspection->under_way == REQUEST_NONE) {
         effects.wake_at = inspection->resume_at;
+    } else if (!inspection->ended && instant_before(event->now, deadline_of(inspection))) {
+        effects.wake_at = deadline_of(inspection); /* the loop then fails a request still queued */
     }
     effects.ended = inspection->ended;
     return effects;

@@ -13,8 +13,9 @@ struct inspection {
     /* For RAISE, the new token. For BREAK and RESET, the token that the caller has read, which the
      * item must still have. */
     uint64_t observed_token;
-    uint32_t tries;   /* the most tries, including the first */
-    int64_t reply_ms; /* how long a try waits for its reply; 0: as long as any request */
+    uint32_t tries; /* the most tries, including the first */
+    /* Only for reads: no try waits beyond this time, or begins after it. Zero: no limit. */
+    struct instant deadline;
 
     enum request_kind under_way;
     struct guid guid; /* written by every try, so that we recognise our own write */
@@ -24,6 +25,9 @@ struct inspection {
     struct instant resume_at;
 
     bool ended;
+    bool timed_out; /* it has failed, and the deadline left no time for another try */
+    /* The deadline has cut a retry short, so the failure before it is the better explanation. */
+    bool cut_short;
     ddblock_status status;
     struct record record; /* the result of a read, or the current item if a write was refused */
 };

@@ -12,6 +12,36 @@ bool page_init(struct page *page, size_t capacity)
     return page->entries != NULL;
 }
 
+bool page_init_after(struct page *page, const struct page *previous)
+{
+    if (!page_init(page, previous->capacity)) {
+        return false;
+    }
+    page->partition = previous->partition;
+    page->prefix = previous->prefix;
+    page->may_be_stale = previous->may_be_stale;
+    page->basic = previous->basic;
+    page->after = previous->after != NULL ? lock_id_copy(previous->after) : NULL;
+    return previous->after == NULL || page->after != NULL;
+}
+
+static void set_results(struct page *page, const struct page *source)
+{
+    page->after = source->after;
+    page->entries = source->entries;
+    page->count = source->count;
+    page->is_last = source->is_last;
+}
+
+void page_swap_results(struct page *a, struct page *b)
+{
+    struct page old = *a;
+
+    assert(a->capacity == b->capacity);
+    set_results(a, b);
+    set_results(b, &old);
+}
+
 void page_clear(struct page *page)
 {
     for (size_t i = 0; i < page->count; i++) {

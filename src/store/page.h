@@ -42,6 +42,13 @@ struct page {
 bool page_init(struct page *page, size_t capacity);
 void page_finish(struct page *page);
 
+/* Initialises an empty page with the request and the position of another. Returns false if there is
+ * no memory. Call page_finish even then. */
+bool page_init_after(struct page *page, const struct page *previous);
+
+/* Exchanges the entries and the positions of two pages with the same capacity. */
+void page_swap_results(struct page *a, struct page *b);
+
 /* Removes the entries, but keeps the position in the list. */
 void page_clear(struct page *page);
 

@@ -137,6 +137,8 @@ void codes_in_place_of_exceptions()
     EXPECT(!code);
     auto shown = store.show("a", code);
     EXPECT(!code && shown.fencing_token == 1);
+    EXPECT(store.show_within("a", 60s, code).fencing_token == 1 && !code);
+    EXPECT(store.show_within("a", 0s, code).fencing_token == 0 && code == DDBLOCK_UNAVAILABLE);
     EXPECT(ddblock::lock().fence(code).empty() && code == DDBLOCK_INVALID);
     EXPECT(lock.fence(code).find("ConditionCheck") != std::string::npos && !code);
     EXPECT(store.list(code).size() == 1 && !code);

@@ -8,8 +8,8 @@
 #include "conventions/option_names.h"
 #include "conventions/pause.h"
 #include "engine/inspect/info.h"
+#include "engine/inspect/inquiry.h"
 #include "engine/inspect/job_info.h"
-#include "engine/inspect/task.h"
 
 /* Checks the options, and copies them into the list. An empty prefix means none. */
 static ddblock_status choose(struct ddblock_list *list, const ddblock_list_options *options,
@@ -68,6 +68,7 @@ ddblock_status list_open(struct engine *engine, const ddblock_list_options *opti
         goto out;
     }
     list->page.may_be_stale = options->may_be_stale != 0;
+    list->timeout_ms = options->timeout_ms;
     status = choose(list, options, error);
     if (status != DDBLOCK_OK) {
         goto out;
@@ -82,24 +83,34 @@ out:
     return status;
 }
 
+/* Reads pages until one has entries or is the last. They share the list's timeout. */
+static ddblock_status read_pages(struct ddblock_list *list, ddblock_error *error)
+{
+    struct instant deadline = {0};
+    ddblock_status status = inquiry_deadline(list->timeout_ms, &deadline, error);
+
+    while (status == DDBLOCK_OK && list->next == list->page.count && !list->page.is_last) {
+        list->next = 0;
+        status = inquiry_about_page(list->engine, &list->page, deadline, error);
+    }
+    return status;
+}
+
 ddblock_status list_next(struct ddblock_list *list, const ddblock_list_entry **ret_entry,
                          ddblock_error *error)
 {
     const struct page_entry *found;
 
-    while (list->next == list->page.count) {
-        ddblock_status status = DDBLOCK_OK;
+    if (list->next == list->page.count && !list->page.is_last) {
+        ddblock_status status = read_pages(list, error);
 
-        if (list->page.is_last) {
-            *ret_entry = NULL;
-            return DDBLOCK_OK;
-        }
-        status = inspect_list(list->engine, &list->page, error);
-        list->next = 0;
         if (status != DDBLOCK_OK) {
-            page_clear(&list->page); /* the next call reads the whole page again */
             return status;
         }
+    }
+    if (list->next == list->page.count) {
+        *ret_entry = NULL;
+        return DDBLOCK_OK;
     }
     found = &list->page.entries[list->next];
     list->next++;

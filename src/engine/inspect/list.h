@@ -9,7 +9,8 @@ struct ddblock_list {
     struct engine *engine;
     struct lock_id *choice; /* owns the bytes of page.partition and page.prefix; NULL: no filter */
     struct page page;
-    size_t next; /* index of the page's next entry */
+    int64_t timeout_ms; /* of each list_next */
+    size_t next;        /* index of the page's next entry */
     ddblock_list_entry entry;
     ddblock_job job;              /* the job of the current entry */
     struct job_schedule schedule; /* the schedule of that job */

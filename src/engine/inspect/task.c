@@ -1,7 +1,4 @@
-/* task.c - runs an inspection (core/inspection.h) in the loop, and waits for its result.
- *
- * The task is on the stack of the calling thread, which does not return until the task has ended.
- */
+/* task.c - the blocking calls that read locks, break one, or raise its token. */
 #include "engine/inspect/task.h"
 
 #include <inttypes.h>
@@ -9,119 +6,31 @@
 
 #include "base/clock.h"
 #include "base/status.h"
-#include "base/text.h"
-#include "core/inspection.h"
 #include "engine/inspect/info.h"
+#include "engine/inspect/inquiry.h"
 #include "engine/inspect/job_info.h"
 #include "engine/loop/call.h"
 #include "engine/report/messages.h"
 
-struct inspection_task {
-    struct task task; /* must be first: the loop sees only this member */
-    struct engine *engine;
-    struct inspection inspection;
-    char failure[STORE_MESSAGE_SIZE];
-    struct item_data data; /* the data in the last reply */
-    struct job_log job;    /* the outcomes of the job's runs in the last reply */
-    bool basic; /* IAM denied the last request, so it was repeated without job outcomes */
-    struct call *calls;
-    bool ended; /* guarded by the engine's mutex */
-    ddblock_status status;
-};
-
-static struct effects inspection_task_step(struct task *task, const struct event *event)
-{
-    return inspection_step(&((struct inspection_task *)task)->inspection, event);
-}
-
-static void inspection_task_publish(struct task *task, const struct effects *effects,
-                                    const struct store_reply *reply)
-{
-    struct inspection_task *call = (struct inspection_task *)task;
-
-    if (effects->request.kind != REQUEST_NONE && call->inspection.failures > 0) {
-        metrics_add(&call->engine->loop.metrics.requests_retried);
-    }
-    if (reply != NULL) {
-        call->data = reply->data;
-        call->job = reply->job;
-        call->basic = reply->basic;
-    }
-    if (reply != NULL && reply->message[0] != '\0') {
-        text_copy(call->failure, sizeof(call->failure), bytes_from_string(reply->message));
-    }
-}
-
-static void inspection_task_ended(struct task *task, ddblock_status status)
-{
-    struct inspection_task *call = (struct inspection_task *)task;
-    pthread_mutex_t *mutex = &call->engine->mutex;
-
-    (void)pthread_mutex_lock(mutex);
-    if (status == DDBLOCK_OK) {
-        status = call->inspection.ended ? call->inspection.status : DDBLOCK_CANCELLED;
-    }
-    call->status = status;
-    call->ended = true;
-    calls_wake(call->calls);
-    (void)pthread_mutex_unlock(mutex);
-}
-
-static const struct task_operations operations = {
-    .step = inspection_task_step,
-    .publish = inspection_task_publish,
-    .ended = inspection_task_ended,
-};
-
-/* Runs an inspection in the loop, and waits for it to end. The caller has set the task's id or, for
- * a list, its page. */
-static ddblock_status run(struct engine *engine, struct inspection_task *call, ddblock_error *error)
-{
-    ddblock_status status;
-
-    call->task.operations = &operations;
-    call->task.owner = ""; /* no inspection writes an owner */
-    call->engine = engine;
-    if (call->inspection.tries == 0) {
-        call->inspection.tries = engine->backend->tries;
-    }
-    (void)pthread_mutex_lock(&engine->mutex);
-    engine_post(engine, &call->task, POST_START);
-    while (!call->ended) {
-        (void)call_wait(engine, &call->calls, INSTANT_NEVER);
-    }
-    (void)pthread_mutex_unlock(&engine->mutex);
-    status = call->status;
-    if (status != DDBLOCK_OK) {
-        (void)status_set(error, status, "%s%s",
-                         status == DDBLOCK_IN_DOUBT ? "the change may or may not have been made: "
-                                                    : "",
-                         call->failure[0] != '\0' ? call->failure : ddblock_status_text(status));
-    }
-    return status;
-}
-
 /* Runs an inspection of one lock. */
-static ddblock_status run_on(struct engine *engine, const ddblock_id *id,
-                             struct inspection_task *call, ddblock_error *error)
+static ddblock_status run_on(struct engine *engine, const ddblock_id *id, struct inquiry *call,
+                             ddblock_error *error)
 {
     struct lock_id *copy = NULL;
     ddblock_status status = lock_id_create(id, &copy, error);
 
-    if (status == DDBLOCK_OK) {
-        call->task.id = copy;
-        status = run(engine, call, error);
-    }
-    lock_id_destroy(copy);
-    return status;
+    return status == DDBLOCK_OK ? inquiry_about_lock(engine, copy, call, error) : status;
 }
 
-ddblock_status inspect_show(struct engine *engine, const ddblock_id *id, ddblock_info *ret_info,
-                            struct shown_job *ret_job, ddblock_error *error)
+ddblock_status inspect_show(struct engine *engine, const ddblock_id *id, int64_t timeout_ms,
+                            ddblock_info *ret_info, struct shown_job *ret_job, ddblock_error *error)
 {
-    struct inspection_task call = {.inspection = {.kind = REQUEST_READ_LATEST}};
-    ddblock_status status = run_on(engine, id, &call, error);
+    struct inquiry call = {.inspection = {.kind = REQUEST_READ_LATEST}};
+    ddblock_status status = inquiry_deadline(timeout_ms, &call.inspection.deadline, error);
 
+    if (status == DDBLOCK_OK) {
+        status = run_on(engine, id, &call, error);
+    }
     if (status == DDBLOCK_OK) {
         info_from_record(ret_info, &call.inspection.record, &call.data);
     }
@@ -136,8 +45,8 @@ ddblock_status inspect_show(struct engine *engine, const ddblock_id *id, ddblock
 bool inspect_job_log(struct engine *engine, const ddblock_id *id, int64_t timeout_ms,
                      struct job_log *ret_log)
 {
-    struct inspection_task call = {
-        .inspection = {.kind = REQUEST_READ_LATEST, .tries = 1, .reply_ms = timeout_ms},
+    struct inquiry call = {
+        .inspection = {.kind = REQUEST_READ_LATEST, .tries = 1, .deadline = call_end(timeout_ms)},
     };
 
     if (timeout_ms <= 0 || run_on(engine, id, &call, NULL) != DDBLOCK_OK) {
@@ -147,20 +56,10 @@ bool inspect_job_log(struct engine *engine, const ddblock_id *id, int64_t timeou
     return true;
 }
 
-ddblock_status inspect_list(struct engine *engine, struct page *page, ddblock_error *error)
-{
-    struct inspection_task call = {
-        .task = {.page = page},
-        .inspection = {.kind = REQUEST_LIST},
-    };
-
-    return run(engine, &call, error);
-}
-
 ddblock_status inspect_break(struct engine *engine, const ddblock_id *id, const ddblock_info *shown,
                              ddblock_error *error)
 {
-    struct inspection_task call = {.inspection = {.observed_token = shown->fencing_token}};
+    struct inquiry call = {.inspection = {.observed_token = shown->fencing_token}};
     bool closed = shown->kind == DDBLOCK_ITEM_FAIL_CLOSED;
     ddblock_status status;
 
@@ -189,9 +88,9 @@ ddblock_status inspect_break(struct engine *engine, const ddblock_id *id, const 
 /* Raises the lock's token, which requires a released lock. A pause that has expired still looks
  * held in the item, so this function breaks such a pause and tries again. */
 static ddblock_status raise_after_pause(struct engine *engine, const ddblock_id *id,
-                                        struct inspection_task *call, ddblock_error *error)
+                                        struct inquiry *call, ddblock_error *error)
 {
-    struct inspection_task again = *call;
+    struct inquiry again = *call;
     ddblock_status status = run_on(engine, id, call, error);
     ddblock_info pause;
 
@@ -211,7 +110,7 @@ static ddblock_status raise_after_pause(struct engine *engine, const ddblock_id 
 ddblock_status inspect_raise(struct engine *engine, const ddblock_id *id, uint64_t token,
                              ddblock_error *error)
 {
-    struct inspection_task call = {.inspection = {.kind = REQUEST_RAISE, .observed_token = token}};
+    struct inquiry call = {.inspection = {.kind = REQUEST_RAISE, .observed_token = token}};
     ddblock_error refused = {0};
     ddblock_status status;
 
@@ -232,7 +131,7 @@ ddblock_status inspect_raise(struct engine *engine, const ddblock_id *id, uint64
 static ddblock_status check_no_outcomes(struct engine *engine, const ddblock_id *id,
                                         ddblock_error *error)
 {
-    struct inspection_task call = {.inspection = {.kind = REQUEST_READ_LATEST}};
+    struct inquiry call = {.inspection = {.kind = REQUEST_READ_LATEST}};
 
     if (run_on(engine, id, &call, NULL) == DDBLOCK_OK && call.job.count == 0 &&
         !call.job.unreadable) {
@@ -248,7 +147,7 @@ static ddblock_status refuse_during_run(struct engine *engine, const ddblock_id 
 {
     struct shown_job shown = {0};
     ddblock_info info;
-    ddblock_status status = inspect_show(engine, id, &info, &shown, error);
+    ddblock_status status = inspect_show(engine, id, DDBLOCK_FOREVER, &info, &shown, error);
 
     if (status == DDBLOCK_OK && shown.job.run_count > 0 &&
         shown.job.runs[0].result == DDBLOCK_RESULT_RUNNING) {
@@ -262,7 +161,7 @@ static ddblock_status refuse_during_run(struct engine *engine, const ddblock_id 
 ddblock_status inspect_reset(struct engine *engine, const ddblock_id *id, const ddblock_info *shown,
                              ddblock_error *error)
 {
-    struct inspection_task call = {
+    struct inquiry call = {
         .inspection = {.kind = REQUEST_RESET, .observed_token = shown->fencing_token},
     };
     ddblock_status status;

@@ -9,17 +9,15 @@ struct shown_job {
     struct job_schedule schedule;
 };
 
-/* Implements ddblock_show and ddblock_show_job. ret_job may be NULL. */
-ddblock_status inspect_show(struct engine *engine, const ddblock_id *id, ddblock_info *ret_info,
-                            struct shown_job *ret_job, ddblock_error *error);
+/* Implements ddblock_show_within and ddblock_show_job. ret_job may be NULL. */
+ddblock_status inspect_show(struct engine *engine, const ddblock_id *id, int64_t timeout_ms,
+                            ddblock_info *ret_info, struct shown_job *ret_job,
+                            ddblock_error *error);
 
 /* Reads the outcomes of a job's runs, with a single try. Returns false if that fails, or takes
  * longer than timeout_ms. */
 bool inspect_job_log(struct engine *engine, const ddblock_id *id, int64_t timeout_ms,
                      struct job_log *ret_log);
-
-/* Fills a page. Returns the same statuses as ddblock_list_next. */
-ddblock_status inspect_list(struct engine *engine, struct page *page, ddblock_error *error);
 
 /* Implements ddblock_break. */
 ddblock_status inspect_break(struct engine *engine, const ddblock_id *id, const ddblock_info *shown,

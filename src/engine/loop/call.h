@@ -23,6 +23,10 @@ struct instant call_end(int64_t timeout_ms);
  * the instant end comes first. The caller holds the mutex, which is released during the wait. */
 bool call_wait(struct engine *engine, struct call **list, struct instant end);
 
+/* Like call_wait, but leaves the loop to the engine's thread. So it returns on time even if the
+ * loop blocks, as it can in SQLite or in the program's log function. */
+bool call_sleep(struct engine *engine, struct call **list, struct instant end);
+
 /* Wakes all calls of a list. With the mutex held. */
 void calls_wake(struct call *list);
 

@@ -37,4 +37,21 @@ static inline struct task *task_queue_take(struct task_queue *queue)
     return task;
 }
 
+/* Takes out a task that is in the queue. */
+static inline void task_queue_remove(struct task_queue *queue, struct task *task)
+{
+    struct task **link = &queue->first;
+    struct task *previous = NULL;
+
+    while (*link != task) {
+        previous = *link;
+        link = &previous->next_queued;
+    }
+    *link = task->next_queued;
+    if (queue->last == task) {
+        queue->last = previous;
+    }
+    task->next_queued = NULL;
+}
+
 #endif

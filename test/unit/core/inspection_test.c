@@ -259,3 +259,45 @@ TEST(a_refusal_that_is_not_explained_is_no_doubt)
     assert_true(reply(&inspection, 1010, denied).ended);
     assert_int_equal(inspection.status, DDBLOCK_DENIED);
 }
+
+/* A read that begins at 100 ms. */
+static struct inspection read_until(int64_t deadline_ms)
+{
+    return (struct inspection){.kind = REQUEST_READ_LATEST, .deadline = {deadline_ms * 1000000}};
+}
+
+TEST(no_request_waits_beyond_the_deadline)
+{
+    struct inspection inspection = read_until(400);
+    struct effects effects = start(&inspection);
+
+    assert_int_equal(effects.request.give_up_at.ns, inspection.deadline.ns);
+    assert_int_equal(effects.request.patient_until.ns, inspection.deadline.ns);
+    assert_int_equal(effects.wake_at.ns, inspection.deadline.ns);
+    assert_true(instant_is_never(tick(&inspection, 400).wake_at));
+    assert_true(reply(&inspection, 400, in_doubt).ended);
+    assert_true(inspection.timed_out && !inspection.cut_short);
+    assert_int_equal(inspection.status, DDBLOCK_UNAVAILABLE);
+}
+
+TEST(a_retry_that_would_begin_after_the_deadline_is_not_awaited)
+{
+    struct inspection inspection = read_until(111);
+
+    (void)start(&inspection);
+    assert_true(reply(&inspection, 110, throttled).ended);
+    assert_true(inspection.timed_out);
+    assert_int_equal(inspection.status, DDBLOCK_THROTTLED);
+}
+
+TEST(a_retry_that_is_cut_short_does_not_hide_the_cause)
+{
+    struct inspection inspection = read_until(4000);
+
+    (void)start(&inspection);
+    assert_false(reply(&inspection, 110, throttled).ended);
+    assert_int_equal(tick(&inspection, 3999).request.kind, REQUEST_READ_LATEST);
+    assert_true(reply(&inspection, 4000, in_doubt).ended);
+    assert_true(inspection.timed_out && inspection.cut_short);
+    assert_int_equal(inspection.status, DDBLOCK_THROTTLED);
+}

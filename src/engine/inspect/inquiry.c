@@ -1,0 +1,206 @@
+/* inquiry.c - runs an inspection (core/inspection.h) in the loop, and waits for its result.
+ *
+ * The caller may stop waiting before the task ends. So the task owns everything that it uses, and
+ * whichever of the two is last frees it. */
+#include "engine/inspect/inquiry.h"
+
+#include <stdlib.h>
+
+#include "base/clock.h"
+#include "base/status.h"
+#include "base/text.h"
+#include "engine/loop/call.h"
+#include "engine/report/messages.h"
+
+/* The store fails a request at its deadline, and says why. The caller waits this much longer for
+ * that cause, and then returns without it. */
+enum { CAUSE_MS_MAX = 10 };
+
+struct inquiry_task {
+    struct task task; /* must be first: the loop sees only this member */
+    struct engine *engine;
+    struct lock_id *keys; /* the lock's id, or the partition and the prefix of the page */
+    struct page page;
+    struct inquiry inquiry;
+    char failure[STORE_MESSAGE_SIZE];
+
+    /* Guarded by the engine's mutex. */
+    struct call *calls;
+    bool ended;
+    ddblock_status status;
+};
+
+static void destroy(struct inquiry_task *self)
+{
+    if (self != NULL) {
+        page_finish(&self->page);
+        lock_id_destroy(self->keys);
+        free(self);
+    }
+}
+
+static struct effects step(struct task *task, const struct event *event)
+{
+    return inspection_step(&((struct inquiry_task *)task)->inquiry.inspection, event);
+}
+
+static void publish(struct task *task, const struct effects *effects,
+                    const struct store_reply *reply)
+{
+    struct inquiry_task *self = (struct inquiry_task *)task;
+    struct inquiry *inquiry = &self->inquiry;
+
+    if (effects->request.kind != REQUEST_NONE && inquiry->inspection.failures > 0) {
+        metrics_add(&self->engine->loop.metrics.requests_retried);
+    }
+    if (reply != NULL) {
+        inquiry->data = reply->data;
+        inquiry->job = reply->job;
+        inquiry->basic = reply->basic;
+    }
+    if (reply != NULL && reply->message[0] != '\0' && !inquiry->inspection.cut_short) {
+        text_copy(self->failure, sizeof(self->failure), bytes_from_string(reply->message));
+    }
+}
+
+static void ended(struct task *task, ddblock_status status)
+{
+    struct inquiry_task *self = (struct inquiry_task *)task;
+    const struct inspection *inspection = &self->inquiry.inspection;
+    pthread_mutex_t *mutex = &self->engine->mutex;
+    bool abandoned;
+
+    if (status == DDBLOCK_OK) {
+        status = inspection->ended ? inspection->status : DDBLOCK_CANCELLED;
+    }
+    (void)pthread_mutex_lock(mutex);
+    self->status = status;
+    self->ended = true;
+    abandoned = task->abandoned;
+    calls_wake(self->calls);
+    (void)pthread_mutex_unlock(mutex);
+    if (abandoned) {
+        destroy(self);
+    }
+}
+
+static const struct task_operations operations = {.step = step, .publish = publish, .ended = ended};
+
+/* Returns NULL if there is no memory. Takes ownership of the keys, even then. */
+static struct inquiry_task *create(struct engine *engine, struct lock_id *keys,
+                                   const struct inquiry *inquiry)
+{
+    struct inquiry_task *self = keys != NULL ? calloc(1, sizeof(*self)) : NULL;
+
+    if (self == NULL) {
+        lock_id_destroy(keys);
+        return NULL;
+    }
+    self->task.operations = &operations;
+    self->task.owner = ""; /* no inspection writes an owner */
+    self->engine = engine;
+    self->keys = keys;
+    self->inquiry = *inquiry;
+    if (inquiry->inspection.tries == 0) {
+        self->inquiry.inspection.tries = engine->backend->tries;
+    }
+    return self;
+}
+
+/* Starts the task, and waits for its end. After a failure, the loop owns the task. */
+static ddblock_status await_end(struct inquiry_task *self, ddblock_error *error)
+{
+    struct engine *engine = self->engine;
+    struct instant deadline = self->inquiry.inspection.deadline;
+    struct instant end =
+        deadline.ns != 0 ? instant_add(deadline, duration_from_ms(CAUSE_MS_MAX)) : INSTANT_NEVER;
+    bool in_time = true;
+    bool has_ended;
+
+    (void)pthread_mutex_lock(&engine->mutex);
+    engine_post(engine, &self->task, POST_START);
+    while (!self->ended && in_time) {
+        in_time = instant_is_never(end) ? call_wait(engine, &self->calls, end)
+                                        : call_sleep(engine, &self->calls, end);
+    }
+    has_ended = self->ended;
+    self->task.abandoned = !has_ended;
+    (void)pthread_mutex_unlock(&engine->mutex);
+    return has_ended ? DDBLOCK_OK
+                     : status_set(error, DDBLOCK_UNAVAILABLE,
+                                  "timed out: the store's thread is held up, by a busy machine, a "
+                                  "busy lock file, a slow disk or the log function");
+}
+
+static ddblock_status result_of(const struct inquiry_task *self, ddblock_error *error)
+{
+    ddblock_status status = self->status;
+
+    if (status == DDBLOCK_OK) {
+        return status;
+    }
+    return status_set(
+        error, status, "%s%s%s", self->inquiry.inspection.timed_out ? "timed out: " : "",
+        status == DDBLOCK_IN_DOUBT ? "the change may or may not have been made: " : "",
+        self->failure[0] != '\0' ? self->failure : ddblock_status_text(status));
+}
+
+ddblock_status inquiry_deadline(int64_t timeout_ms, struct instant *ret_deadline,
+                                ddblock_error *error)
+{
+    if (timeout_ms <= 0) {
+        return status_set(error, DDBLOCK_UNAVAILABLE,
+                          "nothing was sent, because the timeout has already passed");
+    }
+    *ret_deadline = call_end(timeout_ms);
+    return DDBLOCK_OK;
+}
+
+ddblock_status inquiry_about_lock(struct engine *engine, struct lock_id *id,
+                                  struct inquiry *inquiry, ddblock_error *error)
+{
+    struct inquiry_task *self = create(engine, id, inquiry);
+    ddblock_status status;
+
+    if (self == NULL) {
+        return status_set(error, DDBLOCK_NO_MEMORY, "no memory for a request");
+    }
+    self->task.id = id;
+    status = await_end(self, error);
+    if (status == DDBLOCK_OK) {
+        *inquiry = self->inquiry;
+        status = result_of(self, error);
+        destroy(self);
+    }
+    return status;
+}
+
+ddblock_status inquiry_about_page(struct engine *engine, struct page *page, struct instant deadline,
+                                  ddblock_error *error)
+{
+    struct inquiry inquiry = {.inspection = {.kind = REQUEST_LIST, .deadline = deadline}};
+    struct lock_id choice = {.partition = page->partition, .sort = page->prefix};
+    struct inquiry_task *self = NULL;
+    ddblock_status status;
+
+    page_clear(page);
+    self = create(engine, lock_id_copy(&choice), &inquiry);
+    if (self == NULL || !page_init_after(&self->page, page)) {
+        destroy(self);
+        return status_set(error, DDBLOCK_NO_MEMORY, "no memory for a list of locks");
+    }
+    self->page.partition = self->keys->partition;
+    self->page.prefix = self->keys->sort;
+    self->task.page = &self->page;
+    status = await_end(self, error);
+    if (status != DDBLOCK_OK) {
+        return status;
+    }
+    status = result_of(self, error);
+    page->basic = self->page.basic;
+    if (status == DDBLOCK_OK) {
+        page_swap_results(page, &self->page);
+    }
+    destroy(self);
+    return status;
+}
