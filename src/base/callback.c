@@ -21,3 +21,8 @@ ddblock_status callback_credentials(ddblock_credentials_function credentials, vo
 {
     return credentials(user, ret_credentials, error);
 }
+
+bool callback_wants_heartbeats(int (*wants_heartbeats)(void *user), void *user)
+{
+    return wants_heartbeats(user) != 0;
+}

@@ -34,4 +34,6 @@ void callback_log(struct log_target log, ddblock_log_level level, ddblock_log_to
 ddblock_status callback_credentials(ddblock_credentials_function credentials, void *user,
                                     ddblock_credentials *ret_credentials, ddblock_error *error);
 
+bool callback_wants_heartbeats(int (*wants_heartbeats)(void *user), void *user);
+
 #endif

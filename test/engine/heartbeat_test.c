@@ -151,3 +151,68 @@ TEST_WITH(posts_that_keep_coming_do_not_starve_the_heartbeats, still_set_up, sti
     }
     assert_int_equal(release(f, lock), DDBLOCK_OK);
 }
+
+static int is_set(void *flag)
+{
+    return *(bool *)flag;
+}
+
+/* Acquires a lock through a client without heartbeats, with the option wants_heartbeats. */
+static struct ddblock_lock *acquire_wanting(struct still *f, ddblock_kind kind, bool *wanted)
+{
+    struct lock_terms terms = {.params.by_time = true, .wants_heartbeats = is_set};
+    ddblock_id id = ddblock_id_string("lock");
+    struct ddblock_lock *lock = NULL;
+    ddblock_client_options options;
+
+    ddblock_client_options_init(&options);
+    options.kind = kind;
+    options.heartbeat_period_ms = 0;
+    client_unreference(f->client);
+    f->client = open_client(f, &options);
+    terms.user = wanted;
+    assert_int_equal(lock_start(f->client, &id, &terms, &lock, NULL), DDBLOCK_OK);
+    carry_out_all(f);
+    assert_int_equal(lock_wait(lock, 0, NULL), DDBLOCK_OK);
+    return lock;
+}
+
+/* Lets this much time pass, and returns how many requests were sent meanwhile. */
+static size_t requests_within(struct still *f, int64_t ms)
+{
+    size_t count = 0;
+
+    for (int64_t passed_ms = 0; passed_ms < ms; passed_ms += 100) {
+        fake_host_pass_ms(&f->host, 100);
+        turn(f);
+        count += f->fake.sent_count;
+        carry_out_all(f);
+    }
+    return count;
+}
+
+TEST_WITH(a_lock_is_renewed_while_that_is_wanted_and_can_then_be_released, still_set_up,
+          still_tear_down)
+{
+    struct still *f = *state;
+    bool wanted = true;
+    struct ddblock_lock *lock = acquire_wanting(f, DDBLOCK_FAIL_OPEN, &wanted);
+
+    assert_in_range(requests_within(f, 2 * (int64_t)LEASE_MS), 5, 6);
+    wanted = false;
+    assert_int_equal(requests_within(f, LEASE_MS / 2), 0);
+    assert_int_equal(release(f, lock), DDBLOCK_OK);
+    assert_true(record_is_released(&f->fake.record));
+}
+
+TEST_WITH(a_fail_closed_lock_is_read_while_that_is_wanted, still_set_up, still_tear_down)
+{
+    struct still *f = *state;
+    bool wanted = true;
+    struct ddblock_lock *lock = acquire_wanting(f, DDBLOCK_FAIL_CLOSED, &wanted);
+
+    assert_int_equal(requests_within(f, 11000), 2);
+    wanted = false;
+    assert_int_equal(requests_within(f, 11000), 0);
+    assert_int_equal(release(f, lock), DDBLOCK_OK);
+}

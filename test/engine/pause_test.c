@@ -18,6 +18,29 @@ static ddblock_client *open_client(ddblock_store *store, const char *owner, int6
     return client;
 }
 
+static int always(void *user)
+{
+    (void)user;
+    return 1;
+}
+
+TEST(a_pause_cannot_have_heartbeats)
+{
+    ddblock_id id = ddblock_id_string("lock");
+    ddblock_store *store = NULL;
+    ddblock_client *pauser;
+    ddblock_acquire_options options;
+    ddblock_lock *pause = NULL;
+
+    assert_int_equal(ddblock_store_open_memory(&store, NULL), DDBLOCK_OK);
+    pauser = open_client(store, "ddblock-pause:al", 3600000);
+    ddblock_acquire_options_init(&options);
+    options.wants_heartbeats = always;
+    assert_int_equal(ddblock_acquire(pauser, &id, &options, &pause, NULL), DDBLOCK_INVALID);
+    ddblock_client_close(pauser);
+    ddblock_store_close(store);
+}
+
 TEST(a_pause_has_a_reason_and_no_data)
 {
     ddblock_id id = ddblock_id_string("lock");

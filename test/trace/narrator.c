@@ -197,6 +197,7 @@ void line_add_withheld(struct line *line, const struct machine *machine)
         [WITHHELD_NOT] = "not",
         [WITHHELD_MAX_HOLD] = "max hold",
         [WITHHELD_WATCHDOG] = "watchdog",
+        [WITHHELD_UNWANTED] = "unwanted",
     };
 
     line_add(line, " -> withheld: %s", reasons[machine->hold.withheld]);
