@@ -6,7 +6,8 @@ const { OVERDUE_MS, PROMISES } = require("./promises.js");
 
 /** @typedef {import("./program.js").Hold} Hold */
 /** @typedef {import("./program.js").Program} Program */
-/** @typedef {Partial<Hold> & { program: Program }} Subject what a promise is about: a program, or one of its locks */
+/** @typedef {Partial<Hold> & { program: Program, nowMs?: number }} Subject what a promise is about: a program, or one of its
+ * locks */
 
 const HARMLESS_FATES = ["no fault", "conflict"];
 
@@ -30,7 +31,7 @@ class Checker
         {
             return;
         }
-        const limit = LIMITS.find(({ promises, applies }) => promises.includes(promise) && applies(subject));
+        const limit = LIMITS.find(({ promises, applies }) => promises.includes(promise) && applies({ ...subject, nowMs: this.#world.clock.nowMs }));
 
         if (limit === undefined)
         {

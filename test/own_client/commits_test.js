@@ -348,6 +348,6 @@ for (const method of [undefined, "send", "getItem", "transactWrite", "transactWr
         Object.assign(scene.sdk, method && { [method]: t.mock.fn() });
         renew(scene, scene.locks[0], onPut);
         await expect(scene, method ? { status: "INVALID", message: /mocked/ } : { status: "OK" });
-        assert.match(onPut.mock.calls[0].arguments[0].ConditionExpression, method ? /:guid$/ : /:guid and leaseDurationMs > :released$/);
+        assert.match(onPut.mock.calls[0].arguments[0].ConditionExpression, method ? /:guid$/ : /:guid and leaseDurationMs > :released or /);
     });
 }

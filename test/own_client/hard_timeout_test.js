@@ -125,6 +125,23 @@ for (const [kind, failsClosed] of [["fail-open", false], ["fail-closed", true]])
         assert.strictEqual((await table.acquire({ ...HARD, waitMs: 0 })).status, "OK");
     });
 
+    test(`${kind}: after 5 s, a write without a reply does not explain a busy lock, but its reply is still undone`, async () =>
+    {
+        const table = new Table(failsClosed, failsClosed ? {} : { leaseDurationMs: 60000 });
+        const once = { ...HARD, waitMs: 0 };
+
+        table.replyMs = method => (method === "get" ? REPLY_MS : 20000);
+        assert.strictEqual((await table.acquire(HARD, 3000)).status, "UNAVAILABLE");
+        table.replyMs = () => REPLY_MS;
+        assert.strictEqual((await table.acquire(once)).status, "UNAVAILABLE");
+        const { status, tookMs } = await table.acquire({ hardTimeoutMs: 9000, waitMs: 0 }, 9000);
+
+        assert.deepStrictEqual([status, Math.round(tookMs / 1000)], ["NOT_ACQUIRED", 1]);
+        assert.deepStrictEqual([(await table.acquire(once)).status, table.isHeld("a")], ["NOT_ACQUIRED", true]);
+        await table.clock.pass(7000);
+        assert.deepStrictEqual([table.isHeld("a"), table.clock.hasTimers], [false, false]);
+    });
+
     test(`${kind}: concurrent calls say that a lock is busy if it is`, async () =>
     {
         for (const [isFree, waitMs] of [[true, 0], [true, undefined], [false, 0], [false, undefined]])
@@ -204,9 +221,41 @@ test("a dead holder's lock is taken over if that fits, and otherwise the error s
     const { tookMs, error } = await table.acquire({ hardTimeoutMs: LEASE_MS, waitMs: 0 }, LEASE_MS);
 
     assert(tookMs < 2 * REPLY_MS);
-    assert.match(error.originalError.message, /looks dead.* 4000 ms .*raise hardTimeoutMs/);
+    assert.match(error.originalError.message, /looks dead.* 4000 ms .*call again, or raise hardTimeoutMs/);
+    table.giveToAlice("a", { lockAcquiredTimeUnixMs: 1, fencingToken: 2 });
     assert.deepStrictEqual(await table.acquire({ hardTimeoutMs: LEASE_MS + 1000, waitMs: 0 }, 2 * LEASE_MS),
         { status: "OK", tookMs: LEASE_MS + 2 * REPLY_MS });
+});
+
+test("repeated short calls take over from a dead holder after a lease, but never from a live one", async () =>
+{
+    for (const options of [HARD, { waitMs: 0, takeOverWaitMs: 0 }])
+    {
+        const table = new Table(false);
+        const statuses = [];
+
+        for (let second = 0; second < 15; second++)
+        {
+            if (second % 3 === 0 && second <= 9)
+            {
+                table.giveToAlice("a", { guid: Buffer.alloc(64, second), leaseDurationMs: 4500 });
+            }
+            host.wallAheadMs = second * LEASE_MS; /* A wall clock that jumps must not shorten the watch. */
+            statuses.push((await table.acquire(options)).status);
+        }
+        host.wallAheadMs = 0;
+        assert.strictEqual(statuses.indexOf("OK"), options === HARD ? 13 : 14);
+    }
+});
+
+test("what a client has seen counts only for the same lock, and not for a call of the npm package", async () =>
+{
+    const table = new Table(false);
+
+    ["a", "b"].forEach(id => table.giveToAlice(id));
+    await table.acquire(HARD, 2 * LEASE_MS);
+    assert.strictEqual((await table.outcomeOf(table.client.acquireLock("b", HARD))).status, "NOT_ACQUIRED");
+    assert.deepStrictEqual(await table.acquire({}, 2 * LEASE_MS), { status: "OK", tookMs: LEASE_MS + 2 * REPLY_MS });
 });
 
 test("a takeover without a reply is an outage", async () =>

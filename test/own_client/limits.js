@@ -5,6 +5,9 @@ const { OVERDUE_MS, PROMISES } = require("./promises.js");
 
 /** @typedef {import("./checker.js").Subject} Subject */
 
+/* A timer of the virtual clock can miss its time by a rounding error. */
+const UNANSWERED_MS = 5000 - 1;
+
 /** @param {Subject} subject */
 function exchangesOf({ program, id })
 {
@@ -28,18 +31,6 @@ function hadLateReply(subject)
     return succeededMs + heartbeatPeriodMs + OVERDUE_MS > sentMs + leaseDurationMs;
 }
 
-/** True if the heartbeat after that write was withheld.
- * @param {Subject} subject */
-function hasReachedMaxHold(subject)
-{
-    const { maxHoldMs, heartbeatPeriodMs } = subject.program.options;
-    const acquisition = exchangesOf(subject).findLast(({ kind }) => kind === "acquisition");
-    const last = lastSuccess(subject);
-
-    return maxHoldMs > 0 && last === exchangesOf(subject).at(-1) &&
-        last.succeededMs + heartbeatPeriodMs > acquisition.succeededMs + maxHoldMs;
-}
-
 /** True if a request hangs that a call waits for. After "lost", the release must not wait for a heartbeat.
  * @param {Subject} subject */
 function awaitsHangingRequest(subject)
@@ -52,6 +43,12 @@ function awaitsHangingRequest(subject)
 /** @type {{ name: string, promises: string[], applies: (subject: Subject) => boolean }[]} */
 const LIMITS = [
     {
+        name: "a write that has no reply after 5 s can make its lock seem busy",
+        promises: [PROMISES.busyIsTrue],
+        applies: subject => exchangesOf(subject).some(({ kind, sentMs, answeredMs = subject.nowMs }) =>
+            kind !== "read" && answeredMs - sentMs >= UNANSWERED_MS)
+    },
+    {
         name: "after a late reply, acquireLock and acquireLocks can yield an expired lock",
         promises: [PROMISES.startsHeld],
         applies: hold => hold.program.style.call !== "withLock" && hadLateReply(hold)
@@ -60,11 +57,6 @@ const LIMITS = [
         name: "after a late reply, lost waits until the next heartbeat fails or has hung for a second",
         promises: [PROMISES.lostInTime],
         applies: hadLateReply
-    },
-    {
-        name: "after maxHoldMs, lost can come a heartbeat period late, also for a lock that acquireLocks has yet to yield",
-        promises: [PROMISES.lostInTime, PROMISES.startsHeld],
-        applies: hasReachedMaxHold
     },
     {
         name: "a late heartbeat can revive a lock whose signal has fired",
@@ -77,7 +69,7 @@ const LIMITS = [
         applies: awaitsHangingRequest
     },
     {
-        name: "if the SDK repeats an acquisition that was applied, the lock seems busy",
+        name: "if the program's own object repeats an acquisition that was applied, the lock seems busy",
         promises: [PROMISES.busyIsTrue],
         applies: subject => exchangesOf(subject).some(({ kind, fate, wasApplied }) =>
             kind === "acquisition" && fate === "repeated by the SDK" && wasApplied)

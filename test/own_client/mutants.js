@@ -23,8 +23,8 @@ const MUTANTS = [
         name: "the lease counts from the reply",
         breaks: PROMISES.oneHolder,
         file: "own-client/own-client.js",
-        from: "sentMs + (this.config.leaseDurationMs",
-        to: "performance.now() + (this.config.leaseDurationMs"
+        from: "this.#leaseStart = sent;",
+        to: "this.#leaseStart = new sent.constructor();"
     },
     {
         name: "a waiter takes over after half a lease",
@@ -37,7 +37,7 @@ const MUTANTS = [
         name: "a heartbeat keeps the guid",
         breaks: PROMISES.oneHolder,
         file: "own-client/own-client.js",
-        from: "crypto.randomBytes(GUID_SIZE)",
+        from: "newGuid(this.config.dynamodb)",
         to: "this.guid"
     },
     {

@@ -221,6 +221,44 @@ test("a lock survives if its watchdog is touched again within the lease", async 
     assert(lock.held);
 });
 
+test("a lock whose heartbeats are withheld is lost when its lease ends", async () =>
+{
+    const s = new Scenario({ heartbeatPeriodMs: 2500, maxHoldMs: 1000 });
+
+    s.listenTo(await s.acquire());
+    await s.clock.pass(2 * LEASE_MS);
+    assert.deepStrictEqual(s.losses, [LEASE_MS]);
+});
+
+for (const [when, startMs] of [["between heartbeats", PERIOD_MS / 2], ["during a heartbeat", PERIOD_MS + 100]])
+{
+    test(`a lease ends if the machine is suspended ${when}`, async t =>
+    {
+        const s = new Scenario();
+        const lock = await s.acquire();
+        const { signal } = lock;
+
+        t.after(() => { host.wallAheadMs = 0; });
+        s.replyMs = 200;
+        await s.clock.pass(startMs);
+        host.wallAheadMs = LEASE_MS;
+        assert.deepStrictEqual([lock.held, lock.remainingMs], [false, 0]);
+        await s.clock.pass(1000);
+        assert.deepStrictEqual([lock.held, signal.aborted], [false, true]);
+    });
+}
+
+test("a wall clock that is set back does not prolong a lease", async t =>
+{
+    const s = new Scenario({ heartbeatPeriodMs: 0 });
+    const lock = await s.acquire();
+
+    t.after(() => { host.wallAheadMs = 0; });
+    host.wallAheadMs = -LEASE_MS;
+    await s.clock.pass(1000);
+    assert.strictEqual(lock.remainingMs, LEASE_MS - 1005);
+});
+
 test("a tolerant lock leaves time to stop in an outage", async () =>
 {
     const s = new Scenario({ ...TOLERANT, heartbeatPeriodMs: LEASE_MS / 2 });

@@ -54,6 +54,21 @@ test("a jump past a dead holder's lease yields the lock after one put", () => as
     jump(60000);
     console.log((await acquiring).fencingToken, put.mock.callCount());`, "2 1\n"));
 
+test("a fake date does not end a lease", () => assertPrints(`
+    const lock = await open().acquireLock("a");
+    const unixMs = Date.now();
+
+    Date.now = () => unixMs + 3600000;
+    console.log(lock.held);`, "true\n"));
+
+test("real time does not end a lease under fake timers and a fake date", () => assertPrints(`
+    load();
+    performance.now = Date.now = () => 0;
+    const lock = await open({}, { leaseDurationMs: 5 }).acquireLock("a");
+
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+    console.log(lock.held);`, "true\n"));
+
 for (const [when, first] of [["before", ""], ["after", "open();"]])
 {
     test(`a jump loses no lock if the fake timers come ${when} the package`, () => assertPrints(`

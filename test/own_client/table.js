@@ -11,6 +11,7 @@
  * @property {string} fate a key of FATES
  * @property {number} sentMs
  * @property {boolean} [wasApplied]
+ * @property {number} [answeredMs]
  * @property {boolean} [hasFailed] the program got an error
  * @property {number} [succeededMs] when the program got a reply without an error */
 
@@ -137,6 +138,7 @@ class Table
         {
             world.log(`${program.name}'s ${kind} of ${id} returns ${error?.code ?? "success"}`);
             exchange.succeededMs = error ? undefined : world.clock.nowMs;
+            exchange.answeredMs = world.clock.nowMs;
             exchange.hasFailed = Boolean(error);
             done(error, data);
         });

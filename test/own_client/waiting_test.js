@@ -128,14 +128,41 @@ test("a try is refused if others of its client keep getting the lock first", asy
     assert.strictEqual(tries, 1);
 });
 
-test("a try behind a release without a reply reports the outage", async () =>
+test("a try waits until a release has had no reply for 5 s, and then reports what it reads", async () =>
 {
     const scenario = new Scenario(60000);
     const lock = await scenario.tryOnce(10);
 
     scenario.putMs = 50000;
     void lock.release();
+    const trying = scenario.client.acquireLock("a", { waitMs: 0 });
+
+    assert.strictEqual(await scenario.outcome(trying, 4900), undefined);
+    assert.strictEqual((await scenario.outcome(trying, 200)).status, "NOT_ACQUIRED");
+});
+
+test("a try that has waited 5 s for a write and the release that undoes it reports the outage", async () =>
+{
+    const scenario = new Scenario(60000);
+
+    scenario.putMs = 4000;
+    await scenario.outcome(scenario.client.acquireLock("a", { hardTimeoutMs: 500 }), 1000);
+    scenario.dynamodb.put = ({ Item }, done) => Item.leaseDurationMs === 1 || done({ code: "ConditionalCheckFailedException" });
     assert.strictEqual((await scenario.tryOnce(5100)).status, "UNAVAILABLE");
+});
+
+test("a try waits for the release that undoes a write, however late that write's reply was", async () =>
+{
+    const scenario = new Scenario(60000);
+
+    scenario.putMs = 20000;
+    assert.strictEqual((await scenario.outcome(scenario.client.acquireLock("a", { hardTimeoutMs: 500 }), 1000)).status, "UNAVAILABLE");
+    scenario.putHolder("a", 60000, 0);
+    await scenario.tryOnce(6000);
+    await scenario.tryOnce(10);
+    scenario.putMs = 1000;
+    await scenario.clock.pass(13500);
+    assert.strictEqual((await scenario.tryOnce(2000)).fencingToken, 2);
 });
 
 test("a try waits only for the writes of its own lock", async () =>
@@ -143,7 +170,7 @@ test("a try waits only for the writes of its own lock", async () =>
     const scenario = new Scenario();
     const { dynamodb } = scenario;
     const client = new FailClosed({ dynamodb, lockTable: "locks", partitionKey: "id", sortKey: "sort", acquirePeriodMs: 1000 });
-    const statusOf = async (id, sort) => (await scenario.outcome(client.acquireLock({ id, sort }, { waitMs: 0 }), 5100)).status;
+    const statusOf = async (id, sort) => (await scenario.outcome(client.acquireLock({ id, sort }, { waitMs: 0 }), 100))?.status;
 
     dynamodb.put = () => {};
     void client.acquireLock({ id: Buffer.of(254), sort: 1 });
@@ -151,7 +178,7 @@ test("a try waits only for the writes of its own lock", async () =>
     dynamodb.put = (_, done) => done(Object.assign(new Error("refused"), { code: "ConditionalCheckFailedException" }));
     assert.strictEqual(await statusOf(Buffer.of(255), 1), "NOT_ACQUIRED");
     assert.strictEqual(await statusOf(Buffer.of(254), 2), "NOT_ACQUIRED");
-    assert.strictEqual(await statusOf(Buffer.of(254), 1), "UNAVAILABLE");
+    assert.strictEqual(await statusOf(Buffer.of(254), 1), undefined);
 });
 
 test("a lock that was given back is taken at once, and a release ends that", async () =>

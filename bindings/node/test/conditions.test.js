@@ -20,6 +20,9 @@ const STATES = {
     "ours, with the shortest lease": { ...OURS, leaseDurationMs: 3 },
     "renewed since": { ...OURS, guid: OTHER_GUID },
     "released": { ...OURS, leaseDurationMs: 1 },
+    "written by this request": { ...OURS, guid: NEW_GUID },
+    "written by this request, and released": { ...OURS, guid: NEW_GUID, leaseDurationMs: 1 },
+    "written by this request, and given back": { ...OURS, guid: NEW_GUID, leaseDurationMs: 2 },
     "another token under our guid": { ...OURS, fencingToken: 9 },
     "the next holder's": { ...OURS, owner: "them", guid: OTHER_GUID, fencingToken: 6 },
     "the next holder's, of our name": { ...OURS, guid: OTHER_GUID, fencingToken: 6 },
@@ -27,13 +30,17 @@ const STATES = {
     "deleted and acquired again": { ...OURS, owner: "them", guid: OTHER_GUID, fencingToken: 1 },
     "fail-closed, ours": { ...CLOSED, guid: GUID },
     "fail-closed, another's": { ...CLOSED, guid: OTHER_GUID },
+    "fail-closed, written by this request": { ...CLOSED, guid: NEW_GUID },
     "not a lock": { name: "Ada" }
 };
 
 const HELD = ["ours", "ours, with the shortest lease"];
 const WITH_OUR_GUID = [...HELD, "released", "another token under our guid", "fail-closed, ours"];
 
+const WITH_NEW_GUID = Object.keys(STATES).filter(state => STATES[state]?.guid === NEW_GUID);
+
 const put = request => dynamodb.put(request);
+const putRepeatable = request => put(requests.repeatable(request));
 
 /* A row calls the function "builder" with the lock and "more". The request must be applied in the states "appliedIn", and
  * then leaves the item that "leaves" returns. In every other state, it must be refused. */
@@ -63,6 +70,18 @@ const ROWS = {
         builder: "renewUnlessReleased", lock: { ...OPEN, leaseDurationMs: 1 }, more: [GUID, NEW_GUID], send: put,
         appliedIn: WITH_OUR_GUID, leaves: () => ({ ...STATES.released, guid: NEW_GUID })
     },
+    "a repeatable acquisition": {
+        builder: "acquire", lock: OPEN, more: [NEW_GUID], send: putRepeatable,
+        appliedIn: ["absent", "written by this request"], leaves: () => ({ ...OPEN, guid: NEW_GUID })
+    },
+    "a repeatable fail-closed acquisition": {
+        builder: "acquire", lock: CLOSED, more: [NEW_GUID], send: putRepeatable,
+        appliedIn: ["absent", ...WITH_NEW_GUID], leaves: () => ({ ...CLOSED, guid: NEW_GUID })
+    },
+    "a repeatable heartbeat": {
+        builder: "renewUnlessReleased", lock: OPEN, more: [GUID, NEW_GUID], send: putRepeatable,
+        appliedIn: [...HELD, "another token under our guid", "written by this request"], leaves: () => ({ ...OPEN, guid: NEW_GUID })
+    },
     "a release": {
         builder: "release", lock: OPEN, more: [GUID], send: put,
         appliedIn: WITH_OUR_GUID, leaves: () => STATES.released
@@ -77,7 +96,7 @@ const ROWS = {
     },
     "a fence": {
         builder: "fence", lock: OPEN, more: [5], send: ConditionCheck => dynamodb.transactWrite({ TransactItems: [{ ConditionCheck }] }),
-        appliedIn: [...HELD, "renewed since"], leaves: before => before
+        appliedIn: [...HELD, "renewed since", "written by this request", "written by this request, and given back"], leaves: before => before
     }
 };
 
@@ -141,7 +160,7 @@ test("a read is strongly consistent", () =>
 test("every export has a row, or is known to have no condition", () =>
 {
     assert.deepStrictEqual(new Set(Object.keys(requests)),
-        new Set([...Object.values(ROWS).map(row => row.builder), "GIVEN_BACK_LEASE_MS", "RELEASED_LEASE_MS", "keyOf", "look"]));
+        new Set([...Object.values(ROWS).map(row => row.builder), "GIVEN_BACK_LEASE_MS", "RELEASED_LEASE_MS", "keyOf", "look", "repeatable"]));
 });
 
 support.mustEnd();

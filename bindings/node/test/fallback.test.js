@@ -138,9 +138,9 @@ test("a message asks for a client of the SDK only if that would help", async () 
     const config = { ...TABLE, leaseDurationMs: 60000 };
 
     await assert.rejects(new full.FailOpen({ ...config, dynamodb: support.wrapper() }).createTable(), /needs a client of the AWS SDK/);
-    new bare.FailOpen({ ...config, dynamodb: new sdk3.DynamoDB(PLACE), settleMs: 1 });
+    new bare.FailOpen({ ...config, dynamodb: new sdk3.DynamoDB(PLACE), pollPeriodMs: 1 });
     await new Promise(setImmediate);
-    assert.match(warnings.at(-1), /^settleMs is ignored.*It needs ddblock's addon/);
+    assert.match(warnings.at(-1), /^pollPeriodMs is ignored.*It needs ddblock's addon/);
 });
 
 for (const [name, make] of Object.entries({
@@ -164,7 +164,6 @@ for (const [name, make] of Object.entries({
         t.after(proxy.stop);
         for (const [sort, [fault, tries, failure]] of [
             ["drop-reply", 1, /socket hang up|ECONNRESET/],
-            ["drop-reply", 2, BUSY],
             ["apply 500", 1, { name: "InternalServerError" }]
         ].entries())
         {
@@ -172,6 +171,26 @@ for (const [name, make] of Object.entries({
             assert.match(await warningOf(sort, tries, failure), new RegExp(`may have acquired .*${name}.*ddblock break`));
             assert.strictEqual(await warningOf(sort, tries, BUSY), "");
         }
+    });
+
+    test(`${name}: every write that the SDK repeats after a lost reply succeeds`, async t =>
+    {
+        let writes = 0;
+        const { env } = await tap(t, support.ENDPOINT, async (operation, parameters, send) =>
+        {
+            const reply = await send(parameters);
+
+            return operation !== "GetItem" && ++writes % 2 === 1 ? null : reply;
+        });
+        const config = { ...TABLE, dynamodb: make(env.AWS_ENDPOINT_URL_DYNAMODB, 2) };
+        const [id, closedId] = [0, 1].map(sort => ({ id: `lost replies of ${name}`, sort }));
+        const lock = await new bare.FailOpen({ ...config, leaseDurationMs: 60000, heartbeatPeriodMs: 1 }).acquireLock(id);
+
+        await support.eventually(() => writes > 4);
+        await lock.release();
+        await new bare.FailClosed({ ...config, acquirePeriodMs: 1, retryCount: 0 }).withLock(closedId, () => {});
+        assert.strictEqual((await support.item("locks", id)).leaseDurationMs, 1);
+        assert.strictEqual(await support.item("locks", closedId), undefined);
     });
 
     test(`${name}: a request that the server has given up may have left a fail-closed lock`, async t =>

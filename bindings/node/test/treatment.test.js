@@ -43,8 +43,8 @@ const CLIENT = {
     pollPeriodMs: { ...POSITIVE, withoutLibrary: "warns" },
     maxHoldMs: { ...COUNT, withoutLibrary: "works", needs: { heartbeatPeriodMs: 100 } },
     watchdogMs: { ...COUNT, withoutLibrary: "works", needs: { heartbeatPeriodMs: 100 } },
-    settleMs: { ...COUNT, off: 0, withoutLibrary: "warns" },
-    forgetMs: { ...COUNT, value: 30 * 86400000, off: 0, withoutLibrary: "warns" }
+    settleMs: { ...COUNT, off: 0, withoutLibrary: "refused" },
+    forgetMs: { ...COUNT, value: 30 * 86400000, off: 0, withoutLibrary: "refused" }
 };
 
 /* stores.test.js checks the tables that these create. */
@@ -147,7 +147,16 @@ for (const [name, { value, off, wrong, withoutLibrary, needs, kinds = ["failOpen
             {
                 expectIgnored([], () => way[kind]({ [name]: off }));
             }
-            expectIgnored(!way.hasLibrary && withoutLibrary === "warns" ? [name] : [], () => way[kind]({ [name]: value, ...needs }));
+            const create = () => way[kind]({ [name]: value, ...needs });
+
+            if (!way.hasLibrary && withoutLibrary === "refused")
+            {
+                assert.throws(create, invalid(`^${name} needs .* addon`));
+            }
+            else
+            {
+                expectIgnored(!way.hasLibrary && withoutLibrary === "warns" ? [name] : [], create);
+            }
         }
     });
 }

@@ -1,7 +1,8 @@
 /* loss-signal.js - lock.signal, an AbortSignal that fires when the lock is lost. */
 "use strict";
 
-const { TIMER_MS_MAX } = require("../base/async.js");
+/* A timer does not count the time for which the machine is suspended, so the lease is looked at this often. */
+const LOOK_MS = 1000;
 
 class LossSignal
 {
@@ -49,7 +50,7 @@ class LossSignal
         }
         else if (Number.isFinite(ms))
         {
-            this.#leaseTimer = setTimeout(() => this.timeLease(remainingMs, expired), Math.min(ms, TIMER_MS_MAX));
+            this.#leaseTimer = setTimeout(() => this.timeLease(remainingMs, expired), Math.min(ms, LOOK_MS));
             this.#leaseTimer.unref?.(); /* Fake timers may lack unref. */
         }
     }

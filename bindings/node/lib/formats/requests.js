@@ -120,6 +120,20 @@ function renewUnlessReleased(lock, guid, newGuid)
     } : request;
 }
 
+/* Extends the condition of an acquisition or a heartbeat, so that it also succeeds if it has been applied already and the
+ * lock is still held. A release keeps the guid, so a fail-open lock is held only if its lease is longer than a free one's. */
+function repeatable(put)
+{
+    const { guid, leaseDurationMs } = put.Item;
+    const hasLease = leaseDurationMs !== undefined;
+
+    return leaseDurationMs <= GIVEN_BACK_LEASE_MS ? put : {
+        ...put,
+        ConditionExpression: `${put.ConditionExpression} or (guid = :own${hasLease ? " and leaseDurationMs > :free" : ""})`,
+        ExpressionAttributeValues: { ...put.ExpressionAttributeValues, ":own": guid, ...hasLease && { ":free": GIVEN_BACK_LEASE_MS } }
+    };
+}
+
 /* Returns the put request that releases a fail-open lock. It ends the lease, and keeps the item for its token. */
 function release(lock, guid)
 {
@@ -152,5 +166,6 @@ function fence(lock, token)
 }
 
 module.exports = {
-    GIVEN_BACK_LEASE_MS, RELEASED_LEASE_MS, acquire, fence, giveBack, keyOf, look, release, remove, renew, renewUnlessReleased
+    GIVEN_BACK_LEASE_MS, RELEASED_LEASE_MS, acquire, fence, giveBack, keyOf, look, release, remove, renew, renewUnlessReleased,
+    repeatable
 };

@@ -3,7 +3,7 @@
  * It reports all faults in one error, which has the same name and wording as in the npm package. */
 "use strict";
 
-const { errorOf, warnIgnored } = require("../base/errors.js");
+const { errorOf, needsLibrary, warnIgnored } = require("../base/errors.js");
 const { pick } = require("./options.js");
 const { Store } = require("../store.js");
 
@@ -29,8 +29,8 @@ const TABLE = {
     sortKey: key
 };
 
-/* Each option below is a field of ddblock_client_options. Those marked "library" are ignored if the program's own
- * client sends the requests. */
+/* Each option below is a field of ddblock_client_options. ownClient says what happens to it if the program's own client
+ * sends the requests. Only an option that no guarantee depends on may be "ignored". */
 const COMMON = {
     owner: text,
     retryCount: count
@@ -41,11 +41,11 @@ const SCHEMAS = {
         leaseDurationMs: { ...count, required: true },
         heartbeatPeriodMs: count,
         trustLocalTime: { type: "boolean" },
-        pollPeriodMs: { ...period, library: true },
+        pollPeriodMs: { ...period, ownClient: "ignored" },
         maxHoldMs: count,
         watchdogMs: count,
-        settleMs: { ...count, library: true },
-        forgetMs: { ...count, library: true }
+        settleMs: { ...count, ownClient: "refused" },
+        forgetMs: { ...count, ownClient: "refused" }
     },
     closed: {
         ...COMMON,
@@ -186,11 +186,20 @@ function check(config, failsClosed)
     }
 }
 
-/* Warns of the options that are ignored because the program's own client sends the requests. */
-function warnOfLibraryOptions(config)
+/* Throws or warns if an option is set that the program's own client cannot obey. */
+function checkForOwnClient(config)
 {
-    Object.entries(SCHEMAS.open).filter(([name, rule]) => "library" in rule && config[name] > 0)
-        .forEach(([name]) => warnIgnored(name));
+    for (const [name, rule] of Object.entries(SCHEMAS.open))
+    {
+        if ("ownClient" in rule && config[name] > 0)
+        {
+            if (rule.ownClient === "refused")
+            {
+                throw needsLibrary(name);
+            }
+            warnIgnored(name);
+        }
+    }
 }
 
 /* Returns the options for the library. The npm package accepts some values that the library refuses, so these become
@@ -213,4 +222,4 @@ function clientOptions(config, failsClosed)
     return { ...given, leaseDurationMs, heartbeatPeriodMs, maxHoldMs: config.maxHoldMs ?? config.maximumDurationMs };
 }
 
-module.exports = { FIELDS, check, clientOptions, copyForLock, copyOfConfig, copyOfLockConfig, validationError, warnOfLibraryOptions };
+module.exports = { FIELDS, check, checkForOwnClient, clientOptions, copyForLock, copyOfConfig, copyOfLockConfig, validationError };

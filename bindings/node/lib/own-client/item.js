@@ -82,13 +82,13 @@ function infoOf(item)
 }
 
 /* Returns how long to wait before taking over the lock in an item. That is its whole lease, unless trustLocalTime is
- * set and the item says when it was written. */
-function restOfLease(item, trustLocalTime)
+ * set and the item says when it was written, or the client has already seen the item for watchedMs. */
+function restOfLease(item, trustLocalTime, watchedMs = 0)
 {
     const lease = isGivenBack(item) ? 0 : parseInt(item.leaseDurationMs, 10) || 0;
     const age = trustLocalTime ? Date.now() - parseInt(item.lockAcquiredTimeUnixMs, 10) : 0;
 
-    return Math.max(0, lease - Math.max(0, age || 0));
+    return Math.max(0, lease - Math.max(watchedMs, age || 0));
 }
 
 /* True if the holder's timestamp is at least that many leases behind our wall clock. As in the library, this only

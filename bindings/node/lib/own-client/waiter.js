@@ -24,7 +24,8 @@ const MAY_STAY_HELD = " (a request may have acquired this fail-closed lock, so i
 /** @typedef {import("./writes.js").Write} Write */
 
 /** @typedef {object} Outcomes A waiter calls one of these.
- * @property {(sentMs: number, write: Write, tookOver: boolean) => void} acquired Must end the write. It is called even after cancel().
+ * @property {(sent: import("./moment.js").Moment, write: Write, tookOver: boolean) => void} acquired Must end the write. It is
+ * called even after cancel().
  * @property {(error: unknown) => void} failed */
 
 /** @param {Settings} config */
@@ -57,6 +58,7 @@ class Waiter
     #mayBeStuck = false; /* a failed request may have written this fail-closed lock */
     #isCancelled = false;
     #watch; /* only with waitMs or a deadline */
+    #sightings; /* likewise, because a call of the npm package always waits a whole lease */
     #hasAwaitedWrites = false; /* see #refuse */
     #lacksTimestamp = false; /* the holder may be dead without looking so, and its lease is longer than the wait */
 
@@ -77,6 +79,7 @@ class Waiter
         this.#writes = writes;
         this.#deadline = deadline;
         this.#watch = waitMs === undefined ? undefined : new Watch(writes, config);
+        this.#sightings = waitMs === undefined ? undefined : terms.sightings;
         this.#acquirePeriodMs = acquirePeriodMs;
         this.#takeOverWaitMs = takeOverWaitMs;
         this.#polls = waitMs !== undefined && (!this.#failsClosed || acquirePeriodMs > POLL_MS_MAX);
@@ -105,10 +108,10 @@ class Waiter
         {
             this.#mayBeStuck ||= this.#failsClosed && Boolean(error) && isInDoubt(error);
             answered(error, data);
-        }), (error, data, sentMs) =>
+        }), (error, data, sent) =>
         {
             this.#isSending = false;
-            done(error, data, sentMs);
+            done(error, data, sent);
         }, {
             limitMs: Math.min(limitMs ?? Infinity, this.#deadline?.waitMs ?? Infinity),
             isWanted: () => !this.#isCancelled,
@@ -162,6 +165,8 @@ class Waiter
     #saw(item)
     {
         this.#holder = item?.leaseDurationMs > requests.GIVEN_BACK_LEASE_MS ? holderOf(item) : undefined;
+        const watchedMs = this.#sightings?.note(this.#config, this.#holder && item);
+
         this.#config.fencingToken = item === undefined ? 1 : item.fencingToken + 1;
         this.#deadHolder = undefined;
         this.#lacksTimestamp = false;
@@ -171,7 +176,7 @@ class Waiter
             this.#take();
             return;
         }
-        const restMs = restOfLease(item, this.#config.trustLocalTime);
+        const restMs = restOfLease(item, this.#config.trustLocalTime, watchedMs);
 
         if (this.#holder !== undefined)
         {
@@ -315,12 +320,12 @@ class Waiter
         }
         const write = this.#writes.begin(config, config.guid);
 
-        this.#send(answered => config.dynamodb.put(requests.acquire(config, config.guid, before), answered), (error, _, sentMs) =>
+        this.#send(answered => config.dynamodb.put(requests.acquire(config, config.guid, before), answered), (error, _, sent) =>
         {
             if (!error)
             {
                 this.#finish();
-                this.#outcomes.acquired(sentMs, write, showsDeath(before));
+                this.#outcomes.acquired(sent, write, showsDeath(before));
                 return;
             }
             write.end();

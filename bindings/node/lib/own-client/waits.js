@@ -17,7 +17,8 @@ const OWN_WRITES_MS_MAX = 5000;
  * @property {number} [acquirePeriodMs]
  * @property {number} [waitMs]
  * @property {number} [takeOverWaitMs]
- * @property {Deadline} [deadline] */
+ * @property {Deadline} [deadline]
+ * @property {import("./sightings.js").Sightings} sightings */
 
 /** Returns the waits of an acquisition. With a deadline, both end shortly before it, and by default last until then.
  * @param {Terms} terms */
@@ -50,15 +51,15 @@ function adviceOf(message)
  * @param {any} item */
 function deadHolderError(item)
 {
-    return adviceOf("the holder looks dead, but without the addon one call must watch its " +
-        `lease of ${item.leaseDurationMs} ms to take the lock over: raise hardTimeoutMs to a second more than that`);
+    return adviceOf("the holder looks dead, but this client must watch its " +
+        `lease of ${item.leaseDurationMs} ms to take the lock over: call again, or raise hardTimeoutMs to a second more than that`);
 }
 
 /** Returns the cause for a call that cannot tell whether the holder is alive. */
 function noTimestampError()
 {
-    return adviceOf("the holder writes no timestamp, so if it has died, only a wait that is longer than its lease takes the " +
-        "lock over");
+    return adviceOf("the holder writes no timestamp, so if it has died, the lock is taken over only once this client has " +
+        "watched it for a whole lease: call again, or wait longer");
 }
 
 module.exports = { OWN_WRITES_MS_MAX, deadHolderError, extraWaitOf, noTimestampError, waitsOf };

@@ -6,6 +6,9 @@ const { inspect, types } = require("util");
 
 /** @typedef {import("../acquisition/implementation.js").Settings} Settings */
 
+/* SDK 3 has no timeout by default, so a reply may never come. After this time, a write no longer explains a busy lock. */
+const OVERDUE_MS = 5000;
+
 /** A table's key has only one type, so the text need not show it.
  * @type {(key: unknown) => string} */
 function textOf(key)
@@ -59,36 +62,93 @@ class Write
 {
     isRelease = false;
     isUndo = false; /* the program never got the lock */
-    #open;
+    #writes;
+    #sentMs = performance.now();
+    #hasEnded = false;
     /** @type {(() => void)[]} */
     #listeners = [];
+    /** @type {NodeJS.Timeout | undefined} runs only while there are listeners */
+    #timer;
 
-    /** @param {ByLock<Write>} open @param {Settings} config @param {(Buffer | undefined)[]} guids */
-    constructor(open, config, guids)
+    /** @param {Writes} writes @param {Settings} config @param {(Buffer | undefined)[]} guids */
+    constructor(writes, config, guids)
     {
-        this.#open = open;
+        this.#writes = writes;
         this.name = nameOf(config);
         this.config = config;
         this.guids = guids;
-        open.add(this);
     }
 
     /** @returns {boolean} */
     get hasEnded()
     {
-        return !this.#open.of(this.name)?.has(this);
+        return this.#hasEnded;
+    }
+
+    /** @returns {boolean} */
+    get isOverdue()
+    {
+        return !this.#hasEnded && performance.now() - this.#sentMs >= OVERDUE_MS;
+    }
+
+    /** The release is a new request, so it counts even if the one before it was overdue.
+     * @param {boolean} isUndo */
+    beginRelease(isUndo)
+    {
+        this.isRelease = true;
+        this.isUndo = isUndo;
+        if (this.isOverdue)
+        {
+            this.#writes.announce(this);
+        }
+        this.#sentMs = performance.now();
     }
 
     end()
     {
-        this.#open.delete(this);
+        this.#hasEnded = true;
+        this.#writes.open.delete(this);
+        this.#tellListeners();
+    }
+
+    #tellListeners()
+    {
+        if (this.#timer !== undefined)
+        {
+            clearTimeout(this.#timer);
+            this.#timer = undefined;
+        }
         this.#listeners.splice(0).forEach(listener => listener());
     }
 
-    /** @returns {Promise<void>} */
-    whenEnded()
+    /** Resolves when the write has ended or is overdue.
+     * @returns {Promise<void>} */
+    async whenOver()
     {
-        return new Promise(resolve => (this.hasEnded ? resolve() : this.#listeners.push(resolve)));
+        if (!this.#hasEnded && !this.isOverdue)
+        {
+            await new Promise(resolve =>
+            {
+                this.#listeners.push(() => resolve(undefined));
+                this.#timer ??= this.#timeReply();
+            });
+        }
+    }
+
+    #timeReply()
+    {
+        const sentMs = this.#sentMs;
+
+        return setTimeout(() =>
+        {
+            if (this.#sentMs !== sentMs) /* Its release has begun. */
+            {
+                this.#timer = this.#timeReply();
+                return;
+            }
+            this.#sentMs = -Infinity; /* A timer can be early, and a test may have stopped the clock. */
+            this.#tellListeners();
+        }, sentMs + OVERDUE_MS - performance.now());
     }
 
     /** @param {{ guid?: unknown }} item */
@@ -109,10 +169,17 @@ class Writes
     /** @param {Settings} config @param {(Buffer | undefined)[]} guids those that the item may have until the write has ended */
     begin(config, ...guids)
     {
-        const write = new Write(this.open, config, guids);
+        const write = new Write(this, config, guids);
 
-        this.watches.of(write.name)?.forEach(watch => watch.note(write));
+        this.announce(write);
         return write;
+    }
+
+    /** @param {Write} write */
+    announce(write)
+    {
+        this.open.add(write);
+        this.watches.of(write.name)?.forEach(watch => watch.note(write));
     }
 }
 
@@ -138,7 +205,7 @@ class Watch
     restart()
     {
         this.#overlapping = [];
-        this.#writes.open.of(this.name)?.forEach(write => this.note(write));
+        this.#writes.open.of(this.name)?.forEach(write => (write.isOverdue ? this.#writes.open.delete(write) : this.note(write)));
         this.#writes.watches.add(this);
     }
 
@@ -160,7 +227,7 @@ class Watch
      * @param {object} [item] */
     sawBusy(item)
     {
-        this.#suspects = this.#overlapping.filter(write => item === undefined || write.hasWritten(item));
+        this.#suspects = this.#overlapping.filter(write => !write.isOverdue && (item === undefined || write.hasWritten(item)));
     }
 
     sawFree()
@@ -184,7 +251,7 @@ class Watch
      * @returns {boolean} */
     get blamesOwnWrite()
     {
-        return this.#suspects?.some(write => write.isUndo || !write.hasEnded) ?? false;
+        return this.#suspects?.some(write => !write.isOverdue && (write.isUndo || !write.hasEnded)) ?? false;
     }
 
     /** Waits for the writes that could be the reason. Resolves to true if one of them may have freed the lock.
@@ -193,9 +260,9 @@ class Watch
     {
         const suspects = this.#suspects ?? [];
 
-        await Promise.all(suspects.map(write => write.whenEnded()));
+        await Promise.all(suspects.map(write => write.whenOver()));
         return suspects.some(write => write.isRelease);
     }
 }
 
-module.exports = { Watch, Write, Writes };
+module.exports = { Watch, Write, Writes, nameOf };
