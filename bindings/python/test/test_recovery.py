@@ -50,7 +50,7 @@ def test_a_cancelled_call_does_not_hide_the_death(table: str) -> None:
     async def cancel_too_late(locks: ddblock.Store) -> None:
         task = asyncio.ensure_future(locks.lock("a").acquire_async())
         await asyncio.sleep(0)
-        eventually(lambda: locks.show("a").token == 2)  # This blocks the event loop.
+        eventually(lambda: locks.show("a").token > held.token)  # This blocks the event loop.
         time.sleep(0.1)  # for the reply
         task.cancel()
         with pytest.raises(asyncio.CancelledError):
@@ -92,7 +92,7 @@ def test_polling_without_a_take_over_wait_takes_over_and_does_not_warn(
         assert not any(shard.try_acquire() for shard in shards[1:])
         time.sleep(1.1)  # one lease serves for all of them
         taken = [shard.try_acquire() for shard in shards]
-        assert [each and each.token for each in taken] == [2] * len(names)
+        assert [each and each.token for each in taken] == [each.token + 1 for each in held]
     assert not [line for line in caplog.messages if "looks dead" in line]
 
 
