@@ -128,4 +128,13 @@ DDBLOCK_API void ddblock_python_let_expire(ddblock_lock **lock);
 DDBLOCK_API ddblock_status ddblock_python_release_and_keep(ddblock_lock *lock,
                                                            ddblock_error *error);
 
+/* These export the private functions list_end_within, store_stop_calls and table_create_for_store.
+ */
+DDBLOCK_API void ddblock_python_list_end_within(ddblock_list *list, int64_t timeout_ms);
+DDBLOCK_API void ddblock_python_stop_calls(ddblock_store *store);
+DDBLOCK_API ddblock_status ddblock_python_table_create(ddblock_store *store,
+                                                       const ddblock_dynamodb_options *options,
+                                                       const ddblock_table_options *table_options,
+                                                       ddblock_error *error);
+
 #endif

@@ -1,4 +1,4 @@
-"""The part of a hard timeout that passes in Python, before the library starts the acquisition."""
+"""The part of a hard timeout, or a read's timeout, that passes before the library gets the call."""
 
 from __future__ import annotations
 
@@ -12,16 +12,19 @@ from ._errors import error_of
 from ._futex import now
 
 
-def connect_in_time(connect: Callable[[], None], hard_timeout_ms: int, label: str) -> int:
-    """Calls `connect`, and returns how many milliseconds of the hard timeout are left.
+def connect_in_time(
+    connect: Callable[[], None], timeout_ms: int, label: str, option: str = "hard_timeout"
+) -> int:
+    """Calls `connect`, and returns how many milliseconds of the timeout `option` are left.
 
     Raises Error, with `label` before its message, if none are left. Another thread may hold the
     mutex of connecting() for a long time, to open a lock file or to import boto3, so the wait for
     that mutex is limited too.
     """
-    began, seconds = now(), hard_timeout_ms / 1000
-    if hard_timeout_ms <= 0:
-        cause = f"the hard timeout has already passed: hard_timeout= is {seconds:g} s"
+    began, seconds = now(), timeout_ms / 1000
+    timeout = option.replace("_", " ")
+    if timeout_ms <= 0:
+        cause = f"the {timeout} has already passed: {option}= is {seconds:g} s"
         raise error_of(native.UNAVAILABLE, f"{label}: {cause}")
     mutex = connecting()
     acquired: list[bool] = []
@@ -34,7 +37,7 @@ def connect_in_time(connect: Callable[[], None], hard_timeout_ms: int, label: st
     finally:
         if acquired == [True]:
             mutex.release()
-    left_ms = hard_timeout_ms - math.floor((now() - began) * 1000)
+    left_ms = timeout_ms - math.floor((now() - began) * 1000)
     if acquired == [True] and left_ms > 0:
         return left_ms
     cause = (
@@ -42,5 +45,5 @@ def connect_in_time(connect: Callable[[], None], hard_timeout_ms: int, label: st
         if acquired == [True]
         else "while another thread was opening a store, forking or preparing its first commit"
     )
-    message = f"{label}: the hard timeout of {seconds:g} s passed {cause}, so nothing was sent"
+    message = f"{label}: the {timeout} of {seconds:g} s passed {cause}, so nothing was sent"
     raise error_of(native.UNAVAILABLE, message)

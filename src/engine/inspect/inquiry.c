@@ -16,6 +16,10 @@
  * that cause, and then returns without it. */
 enum { CAUSE_MS_MAX = 10 };
 
+static const char HELD_UP[] = "timed out: the store's thread is held up, by a busy machine, a busy "
+                              "lock file, a slow disk or the log function";
+static const char STOPPED[] = "the call was stopped before it had a result";
+
 struct inquiry_task {
     struct task task; /* must be first: the loop sees only this member */
     struct engine *engine;
@@ -25,7 +29,7 @@ struct inquiry_task {
     char failure[STORE_MESSAGE_SIZE];
 
     /* Guarded by the engine's mutex. */
-    struct call *calls;
+    struct stoppable waiter;
     bool ended;
     ddblock_status status;
 };
@@ -77,7 +81,7 @@ static void ended(struct task *task, ddblock_status status)
     self->status = status;
     self->ended = true;
     abandoned = task->abandoned;
-    calls_wake(self->calls);
+    calls_wake(self->waiter.calls);
     (void)pthread_mutex_unlock(mutex);
     if (abandoned) {
         destroy(self);
@@ -115,21 +119,23 @@ static ddblock_status await_end(struct inquiry_task *self, ddblock_error *error)
     struct instant end =
         deadline.ns != 0 ? instant_add(deadline, duration_from_ms(CAUSE_MS_MAX)) : INSTANT_NEVER;
     bool in_time = true;
-    bool has_ended;
+    struct stoppable *waiter = &self->waiter;
+    ddblock_status status = DDBLOCK_OK;
 
     (void)pthread_mutex_lock(&engine->mutex);
+    stoppable_begin(engine, waiter);
     engine_post(engine, &self->task, POST_START);
-    while (!self->ended && in_time) {
-        in_time = instant_is_never(end) ? call_wait(engine, &self->calls, end)
-                                        : call_sleep(engine, &self->calls, end);
+    while (!self->ended && in_time && !stop_is_requested(&waiter->stop)) {
+        in_time = instant_is_never(end) ? call_wait(engine, &waiter->calls, end)
+                                        : call_sleep(engine, &waiter->calls, end);
     }
-    has_ended = self->ended;
-    self->task.abandoned = !has_ended;
+    stoppable_end(engine, waiter);
+    if (!self->ended) {
+        self->task.abandoned = true;
+        status = status_set(error, DDBLOCK_UNAVAILABLE, "%s", in_time ? STOPPED : HELD_UP);
+    }
     (void)pthread_mutex_unlock(&engine->mutex);
-    return has_ended ? DDBLOCK_OK
-                     : status_set(error, DDBLOCK_UNAVAILABLE,
-                                  "timed out: the store's thread is held up, by a busy machine, a "
-                                  "busy lock file, a slow disk or the log function");
+    return status;
 }
 
 static ddblock_status result_of(const struct inquiry_task *self, ddblock_error *error)

@@ -69,6 +69,7 @@ ddblock_status list_open(struct engine *engine, const ddblock_list_options *opti
     }
     list->page.may_be_stale = options->may_be_stale != 0;
     list->timeout_ms = options->timeout_ms;
+    list->end = INSTANT_NEVER;
     status = choose(list, options, error);
     if (status != DDBLOCK_OK) {
         goto out;
@@ -91,7 +92,8 @@ static ddblock_status read_pages(struct ddblock_list *list, ddblock_error *error
 
     while (status == DDBLOCK_OK && list->next == list->page.count && !list->page.is_last) {
         list->next = 0;
-        status = inquiry_about_page(list->engine, &list->page, deadline, error);
+        status =
+            inquiry_about_page(list->engine, &list->page, instant_min(deadline, list->end), error);
     }
     return status;
 }

@@ -10,6 +10,7 @@ struct ddblock_list {
     struct lock_id *choice; /* owns the bytes of page.partition and page.prefix; NULL: no filter */
     struct page page;
     int64_t timeout_ms; /* of each list_next */
+    struct instant end; /* see list_end_within; never by default */
     size_t next;        /* index of the page's next entry */
     ddblock_list_entry entry;
     ddblock_job job;              /* the job of the current entry */

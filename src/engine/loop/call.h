@@ -7,6 +7,7 @@
 #ifndef ENGINE_LOOP_CALL_H
 #define ENGINE_LOOP_CALL_H
 
+#include "base/stop.h"
 #include "engine/loop/engine.h"
 
 /* A blocking call. It lives on the caller's stack. */
@@ -29,5 +30,21 @@ bool call_sleep(struct engine *engine, struct call **list, struct instant end);
 
 /* Wakes all calls of a list. With the mutex held. */
 void calls_wake(struct call *list);
+
+/* A blocking call that calls_stop can end. It waits either in `calls` or with `stop`. */
+struct stoppable {
+    struct stoppable *next;
+    struct call *calls;
+    struct stop stop;
+};
+
+/* Initialises a stoppable, and adds it to the engine. With the mutex held. */
+void stoppable_begin(struct engine *engine, struct stoppable *stoppable);
+
+/* Removes it again. With the mutex held. */
+void stoppable_end(struct engine *engine, struct stoppable *stoppable);
+
+/* Requests the stop of each stoppable, including later ones, and wakes its calls. */
+void calls_stop(struct engine *engine);
 
 #endif

@@ -18,4 +18,9 @@ ddblock_status dynamodb_table_make(const struct dynamodb_link *link,
                                    const ddblock_table_options *options, struct instant until,
                                    struct table_unapplied *ret_unapplied, ddblock_error *error);
 
+/* Implements ddblock_table_create. `stop` ends it at once with an error, and may be NULL. */
+ddblock_status dynamodb_open_and_make(const ddblock_dynamodb_options *options,
+                                      const ddblock_table_options *table_options, struct stop *stop,
+                                      ddblock_error *error);
+
 #endif
