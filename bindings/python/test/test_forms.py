@@ -228,7 +228,7 @@ def test_only_an_endless_wait_for_oneself_is_a_deadlock(memory: Store, is_group:
 def test_a_block_never_ends_another_of_the_same_lock(memory: Store, is_group: bool) -> None:
     lock = describe(memory, "m", is_group, limit=3)
     with ThreadPoolExecutor(1) as other, ThreadPoolExecutor(1) as stranger, lock as outer:
-        with lock as inner:
+        with lock.acquire() as inner:
             theirs = other.submit(lock.__enter__).result()
         assert [held.remaining > 0 for held in (outer, inner, theirs)] == [True, False, True]
         for leave in (lock.__exit__, lambda kind: finish(lock.__aexit__(kind))):
@@ -237,6 +237,29 @@ def test_a_block_never_ends_another_of_the_same_lock(memory: Store, is_group: bo
         theirs.check()
         other.submit(lock.__exit__, None).result()
         assert [held.remaining > 0 for held in (outer, theirs)] == [True, False]
+
+
+@one_and_group
+def test_a_thread_or_task_may_be_in_only_one_block_of_a_lock(memory: Store, is_group: bool) -> None:
+    lock = describe(memory, "m", is_group, limit=2)
+    advice = r"lock\.acquire\(\)"
+
+    async def main() -> None:
+        async with contextlib.AsyncExitStack() as older, contextlib.AsyncExitStack() as newer:
+            await older.enter_async_context(lock)
+            with pytest.raises(RuntimeError, match=advice):
+                await newer.enter_async_context(lock)
+
+    with contextlib.ExitStack() as older, contextlib.ExitStack() as newer:
+        old = older.enter_context(lock)
+        with pytest.raises(RuntimeError, match=advice):
+            newer.enter_context(lock)
+        asyncio.run(main())
+        new = newer.enter_context(lock.acquire())
+        older.close()
+        assert [held.remaining > 0 for held in (old, new)] == [False, True]
+        older.enter_context(lock)
+    assert not held_names(memory)
 
 
 @one_and_group
