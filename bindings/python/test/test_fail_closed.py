@@ -206,19 +206,47 @@ def test_the_exit_warns_even_if_the_store_cannot_close(python: Python, refusing:
     )
 
 
-def test_a_release_raises_and_a_second_one_does_nothing(
-    serve: Callable[..., Front], table: str
-) -> None:
+def test_a_release_raises_and_so_does_a_second_one(serve: Callable[..., Front], table: str) -> None:
     front = serve(refuse_releases)
     with ddblock.dynamodb(table, endpoint=front.url, fail_closed=True) as store:
         held = store.lock("a").acquire()
         with pytest.raises(ddblock.Error) as raised:
             held.release()
-        held.release()
+        requests = len(front.seen)
+        for release in held.release, lambda: asyncio.run(held.release_async()):
+            with pytest.raises(ddblock.Error, match="'a': an earlier release was not") as again:
+                release()
+            assert (again.value.status, again.value.retryable) == ("DENIED", False)
+        assert len(front.seen) == requests
         assert (raised.value.status, held.remaining, store.show("a").held) == ("DENIED", 0, True)
         front.before = lambda _: None
         store.break_lock(store.show("a"))
         assert store.lock("a").try_acquire()
+
+
+def test_a_group_and_its_locks_share_a_failed_release(
+    serve: Callable[..., Front], table: str
+) -> None:
+    """The block's end does not raise again, because the program has handled the error."""
+    store = ddblock.dynamodb(table, endpoint=serve(refuse_releases).url, fail_closed=True)
+    with store, store.lock_all(["a", "b"]) as group:
+        for release in group["a"].release, group["b"].release, group.release, group["b"].release:
+            with pytest.raises(ddblock.Error, match="AccessDenied"):
+                release()
+
+
+def test_a_second_release_raises_if_the_first_was_cancelled(
+    serve: Callable[..., Front], table: str
+) -> None:
+    may_answer = threading.Event()
+    front = serve(lambda request: request.operation == "DeleteItem" and may_answer.wait(PATIENCE))
+    with ddblock.dynamodb(table, endpoint=front.url, fail_closed=True) as store:
+        held = store.lock("a").acquire()
+        with pytest.raises(asyncio.TimeoutError):
+            asyncio.run(asyncio.wait_for(held.release_async(), 0.05))
+        with pytest.raises(ddblock.Error, match="an earlier release was not confirmed"):
+            held.release()
+        may_answer.set()
 
 
 def test_the_exit_releases_all_but_a_daemon_threads_lock(python: Python, opening: str) -> None:
