@@ -120,6 +120,9 @@ DDBLOCK_API ddblock_status ddblock_python_credentials(void *user,
 /* Exports the private function lock_gave_up_on_dead. Returns 0 or 1. */
 DDBLOCK_API unsigned ddblock_python_gave_up_on_dead(ddblock_lock *lock);
 
+/* Exports the private function client_owner. */
+DDBLOCK_API const char *ddblock_python_owner(const ddblock_client *client);
+
 /* Calls ddblock_lock_let_expire, and sets *lock to NULL if that has freed the lock. Python could be
  * interrupted between those two steps. */
 DDBLOCK_API void ddblock_python_let_expire(ddblock_lock **lock);

@@ -46,6 +46,7 @@ def test_an_exception_keeps_each_lock_and_warns_once(
         hold(closed, work)
     names = list("amz" if hold.is_group else "m")
     assert warned_names(caplog.messages) == held_names(closed) == names
+    assert all(f"if {closed.show('m').owner!r} still holds" in line for line in caplog.messages)
     assert closed.lock("m").try_acquire() is None
     closed.break_lock(closed.show("m"))
     assert closed.lock("m").try_acquire()
