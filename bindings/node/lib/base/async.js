@@ -55,43 +55,6 @@ function later(callback)
     void nextEvent().then(() => soon(callback));
 }
 
-/* A timer of a wait. The mock timers of Node.js 18 take a timer's id for its place in their queue (#clearTimer in its
- * mock_timers.js), so their clearTimeout can remove another timer and leave this one. That is why only a pending timer is
- * cleared, and a cancelled one does nothing if it still fires. */
-class Timer
-{
-    /** @type {"pending" | "fired" | "cancelled"} */
-    #state = "pending";
-    #handle;
-
-    /** @param {() => void} callback @param {number} ms */
-    constructor(callback, ms)
-    {
-        this.#handle = setTimeout(() =>
-        {
-            if (this.#state !== "cancelled")
-            {
-                this.#state = "fired";
-                callback();
-            }
-        }, ms);
-    }
-
-    get isPending()
-    {
-        return this.#state === "pending";
-    }
-
-    cancel()
-    {
-        if (this.isPending)
-        {
-            this.#state = "cancelled";
-            clearTimeout(this.#handle);
-        }
-    }
-}
-
 /* Calls action(callback). Without a callback, returns a promise of the result that action reports. */
 function callBack(action, callback)
 {
@@ -104,4 +67,4 @@ function callBack(action, callback)
     return undefined;
 }
 
-module.exports = { ASYNC_DISPOSE, TIMER_MS_MAX, Timer, bind, callBack, later, soon };
+module.exports = { ASYNC_DISPOSE, TIMER_MS_MAX, bind, callBack, later, soon };

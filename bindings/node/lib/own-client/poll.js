@@ -1,7 +1,7 @@
 /* poll.js - looks for the release of a lock through the program's own client, while own-client.js waits. */
 "use strict";
 
-const { Timer, soon } = require("../base/async.js");
+const { soon } = require("../base/async.js");
 const requests = require("../formats/requests.js");
 const { sendThroughConflicts } = require("./conflicts.js");
 
@@ -61,7 +61,7 @@ function pollForRelease(config, found, polled)
     /* Each pause is shortened at random, so that waiters do not all find the lock free at once. */
     function schedule(periodMs, spentMs)
     {
-        timer = new Timer(() => poll(periodMs), Math.max(0, periodMs * (1 + Math.random()) / 2 - spentMs));
+        timer = setTimeout(() => poll(periodMs), Math.max(0, periodMs * (1 + Math.random()) / 2 - spentMs));
     }
 
     async function poll(periodMs)
@@ -87,7 +87,7 @@ function pollForRelease(config, found, polled)
     return () =>
     {
         isStopped = true;
-        timer.cancel();
+        clearTimeout(timer);
         reading?.abort();
     };
 }

@@ -31,12 +31,8 @@ class Ticker
 
     stop()
     {
-        /* The mock timers of Node.js 18.19 lose a timer if they clear undefined (#clearTimer in its mock_timers.js). */
-        if (this.#timer !== undefined)
-        {
-            clearTimeout(this.#timer);
-            this.#timer = undefined;
-        }
+        clearTimeout(this.#timer);
+        this.#timer = undefined;
     }
 
     /** Even this timer may be a fake one, so soon lets a mock's promise settle before the tick counts.

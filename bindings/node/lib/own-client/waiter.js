@@ -4,7 +4,7 @@
 
 const { inspect } = require("util");
 
-const { TIMER_MS_MAX, Timer, soon } = require("../base/async.js");
+const { TIMER_MS_MAX, soon } = require("../base/async.js");
 const { errorOf, refusalOf, warn, warnOnce, withText } = require("../base/errors.js");
 const { failsClosed } = require("../acquisition/implementation.js");
 const requests = require("../formats/requests.js");
@@ -270,7 +270,7 @@ class Waiter
                 this.#take(item, () => this.#wait(Math.max(0, Math.ceil(dueMs - performance.now())), next));
             }, reply => this.#polled(reply));
         }
-        this.#pause = new Timer(() =>
+        this.#pause = setTimeout(() =>
         {
             this.#pausedMs += this.#failsClosed ? ms : 0;
             this.#stopPause();
@@ -291,7 +291,7 @@ class Waiter
 
     #stopPause()
     {
-        this.#pause?.cancel();
+        clearTimeout(this.#pause);
         this.#stopPolling?.();
         this.#pause = this.#stopPolling = undefined;
     }
@@ -299,7 +299,7 @@ class Waiter
     #stopTimers()
     {
         this.#stopPause();
-        this.#endTimer?.cancel();
+        clearTimeout(this.#endTimer);
     }
 
     /* If this attempt has interrupted a pause and another waiter is faster, waitOn continues that pause.
@@ -373,8 +373,7 @@ class Waiter
     /* Schedules the next attempt on a fail-closed lock. As in the library, a wait that would sleep until its end tries once
      * more, early enough for the reply to arrive in time.
      *
-     * The timer for the end starts now, because a test's fake timers may jump past the last try and the end at once. It is
-     * created second, because a test that skips delays runs timers in the order of their creation. */
+     * The timer for the end starts now, because a test's fake timers may jump past the last try and the end at once. */
     #scheduleRetry()
     {
         const leftMs = this.#leftMs;
@@ -386,11 +385,9 @@ class Waiter
         }
         this.#hadLastTry = true;
         this.#after(Math.floor(leftMs * 3 / 4), () => this.#retry());
-        const pause = this.#pause;
-
-        if (pause?.isPending && leftMs <= TIMER_MS_MAX)
+        if (leftMs <= TIMER_MS_MAX)
         {
-            this.#endTimer = new Timer(() => this.#reachEnd(pause), leftMs);
+            this.#endTimer = setTimeout(() => this.#reachEnd(), leftMs);
         }
     }
 
@@ -407,16 +404,10 @@ class Waiter
         }
     }
 
-    /** @param {Timer} lastPause If a test fires only the latest timer, this is still pending, and the last try is made now. */
-    #reachEnd(lastPause)
+    #reachEnd()
     {
         this.#isOver = true;
-        if (lastPause.isPending)
-        {
-            this.#stopPause();
-            this.#retry();
-        }
-        else if (!this.#isSending)
+        if (!this.#isSending)
         {
             this.#refuse();
         }
@@ -435,7 +426,7 @@ class Waiter
         this.#hasAwaitedWrites = true;
         if (this.#deadline === undefined)
         {
-            this.#endTimer = new Timer(() =>
+            this.#endTimer = setTimeout(() =>
             {
                 this.#isCancelled = true;
                 this.#fail(errorOf("UNAVAILABLE", NO_REPLY_AHEAD));
