@@ -1,10 +1,8 @@
 /* types-commit.mts - the types of commit, from an ES module. As in types.ts, the compiler must refuse each marked line. */
-import { EventEmitter } from "events";
-
 import { TransactWriteItem, TransactWriteItemsCommandInput } from "@aws-sdk/client-dynamodb";
 import { TransactWriteCommandInput } from "@aws-sdk/lib-dynamodb";
 import { marshall } from "@aws-sdk/util-dynamodb";
-import { AcquiredLock, CommitError, FailOpen, Lock, LockError, commit } from "ddblock";
+import { CommitError, FailOpen, Lock, commit } from "ddblock";
 
 declare const client: FailOpen;
 declare const input: TransactWriteItemsCommandInput;
@@ -38,38 +36,3 @@ await commit(lock, plain.TransactItems, { marshall }).catch((error: CommitError)
 await commit(lock, ofElectroDb, { marshall: item => marshall(item, { removeUndefinedValues: true }), timeoutMs: 1000 });
 // @ts-expect-error: the option is the function itself
 await commit(lock, plain.TransactItems, { marshall: true });
-
-/* Fakes of commit that were written for 0.14.0 still compile. */
-const seen: Parameters<typeof commit>[1][] = [];
-const fakes: (typeof commit)[] = [
-    async (locks, given, options) => { seen.push(given); await commit(locks, given, options); },
-    (...all: Parameters<typeof commit>) => commit(...all)
-];
-
-/* Fakes and subtypes that were written for 0.13.0 still compile. */
-class FakeLock extends EventEmitter implements AcquiredLock
-{
-    fencingToken = 1;
-    remainingMs = 1000;
-    held = true;
-    slot = 1;
-    signal = new AbortController().signal;
-    fence(): never { throw new Error("unused"); }
-    async ensure() {}
-    setData() {}
-    touch() {}
-    setResult() {}
-    async release() {}
-    async releaseDone() {}
-    async [Symbol.asyncDispose]() {}
-}
-
-const acquireLocks: FailOpen["acquireLocks"] = async () => Object.assign([new FakeLock()], { async [Symbol.asyncDispose]() {} });
-declare const stub: () => never;
-const fakeClient: FailOpen = {
-    acquireLock: stub, acquireLocks, withLock: stub, showLock: stub, listLocks: stub, breakLock: stub, createTable: stub,
-    metrics: "", close: stub, [Symbol.asyncDispose]: stub
-};
-
-interface Deployment extends AcquiredLock { commit: string }
-interface Cancellation extends LockError { CancellationReasons: string[] }

@@ -174,28 +174,13 @@ function attributeOf(typed, path, isMarshalled, depth = 0)
     return { [type]: TYPES[type](typed[type], contentPath, (each, inner) => attributeOf(each, inner, isMarshalled, depth + 1)) };
 }
 
-/** Returns undefined for a member that is missing or cannot be read. A program's Proxy may create a missing member when it
- * is read, or throw.
- * @type {(value: any, name: string) => any} */
-function memberOf(value, name)
-{
-    try
-    {
-        return name in Object(value) ? value[name] : undefined;
-    }
-    catch
-    {
-        return undefined;
-    }
-}
-
 /** Returns the remedy if the value is a NumberValue of either SDK, or a set of SDK 2. Only the SDK that made such a value
  * knows it, and of SDK 3 only the same copy (convertToAttr in @aws-sdk/util-dynamodb). Bundlers rename these classes, so they
  * are recognised by their members (NumberValue in that package; set.js and numberValue.js in aws-sdk/lib/dynamodb).
  * @type {(value: any) => string | undefined} */
 function remedyForSdkValue(value)
 {
-    const member = name => memberOf(value, name);
+    const member = name => value?.[name];
 
     if (["NumberValue", "Set"].includes(member("wrapperName")) && typeof member("toJSON") === "function")
     {
@@ -220,11 +205,11 @@ function checkSdkValues(plain, typed, path)
         const remedy = remedyForSdkValue(plain);
         const members = isMap(plain) ? Object.fromEntries(plain) : plain;
 
-        if (remedy !== undefined && Object.keys(typed.M).every(name => memberOf(plain, name) !== undefined))
+        if (remedy !== undefined && Object.keys(typed.M).every(name => plain[name] !== undefined))
         {
             throw errorOf("INVALID", `${path} is an SDK's number or set, which this marshall would store as a map. ${remedy}`);
         }
-        Object.entries(typed.M).forEach(([name, each]) => checkSdkValues(memberOf(members, name), each, `${path}.${name}`));
+        Object.entries(typed.M).forEach(([name, each]) => checkSdkValues(members?.[name], each, `${path}.${name}`));
     }
     else if (typed?.L !== undefined && Array.isArray(plain))
     {

@@ -12,10 +12,9 @@ const text = { must: "a string", isValid: value => typeof value === "string" };
 
 /** All options except signal. The addon copies each into the field of ddblock_acquire_options with the same name.
  *
- * ownClient says what happens to an option if the program's own client sends the requests. Options that earlier
- * releases ignored in that case must stay "ignored", with a warning; new ones are "refused". off is the value that
- * turns an option off, by default false. An option with job: true makes the acquisition a run of a job. Such an
- * acquisition can take only one lock.
+ * ownClient says what happens to an option if the program's own client sends the requests. It may be "ignored", with a
+ * warning, only if that is safe. off is the value that turns an option off, by default false. An option with job: true
+ * makes the acquisition a run of a job. Such an acquisition can take only one lock.
  *
  * @type {Record<string, {must: string, isValid: Function, ownClient?: string, off?: any, job?: boolean}>} */
 const OPTIONS = {
