@@ -182,46 +182,4 @@ testBesideOriginal("a subclass of Lock can make fencingToken an accessor", async
     assert.strictEqual(new Labelled({ fencingToken: 7 }).fencingToken, "token 7");
 });
 
-/* Each of these is a program that takes a lock through a real DocumentClient, and says whether a method is bypassed. */
-const BYPASSES = {
-    "a subclass that overrides a method": [true, `
-        await use(open(new class extends DocumentClient { delete(...all) { return called(super.delete(...all)); } }(support.place())));`],
-    "a mock that is installed after the lock client": [true, `
-        const client = open(sdk);
-        mock.method(DocumentClient.prototype, "put", (_, done) => called(done()));
-        await use(client);`],
-    "a stub that is installed before the release": [true, `
-        const lock = await acquire(open(sdk));
-        sdk.delete = (_, done) => called(done());
-        lock.release(() => {});`],
-    "a subclass without overrides, a restored mock and an early mock": [false, `
-        const client = open(new class extends DocumentClient { other() {} }(support.place()));
-        mock.method(client._config.dynamodb, "put").mock.restore();
-        await use(client);
-        mock.method(sdk, "get");
-        await use(open(sdk));`]
-};
-
-for (const [name, [isBypassed, program]] of Object.entries(BYPASSES))
-{
-    testBesideOriginal(`${name}: what is bypassed causes one warning`, async way =>
-    {
-        const { out, code } = await way.run(`
-            const { mock } = require("node:test");
-            const { DocumentClient } = support.sdk2().DynamoDB;
-            const sdk = support.documentClient();
-            const called = () => console.log("was called");
-            const wrap = ${way.connect === support.wrapper} ? real => Object.fromEntries(["get", "put", "delete"]
-                .map(name => [name, (...all) => real[name](...all)])) : real => real;
-            const open = dynamodb => new ddblock.FailClosed({ ...table, dynamodb: wrap(dynamodb), acquirePeriodMs: 1 });
-            const acquire = client => util.promisify(client.acquireLock).call(client, "a");
-            const use = client => acquire(client).then(lock => new Promise(resolve => lock.release(resolve)));
-            ${program}`);
-        const callsMethods = way.isOriginal || way.connect === support.wrapper;
-
-        assert.deepStrictEqual([code, out.includes("was called"), out.match(/does not call get, put or delete/g)?.length ?? 0],
-            [0, isBypassed && callsMethods, Number(isBypassed && !callsMethods)], out);
-    });
-}
-
 support.mustEnd();

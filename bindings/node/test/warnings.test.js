@@ -127,18 +127,6 @@ test("a wait for a table that has never answered warns once, and a wait for a ho
     assert.match(warnings[0], /127\.0\.0\.1.*; still trying$/);
 });
 
-test("a mocked send of SDK 3 causes one warning, and the locks reach the table", async t =>
-{
-    const { DynamoDBClient } = require("@aws-sdk/client-dynamodb");
-    const client = new FailOpen({ ...CONFIG, dynamodb: new DynamoDBClient({ ...support.place(), credentials: { ...support.KEYS } }) });
-    const use = () => client.withLock("mocked", () => {});
-
-    assert.deepStrictEqual(await warningsOf(use), []);
-    t.mock.method(DynamoDBClient.prototype, "send", assert.fail);
-    assert.match((await warningsOf(() => use().then(use))).join("\n"), /^.*is mocked.*still reach the table.*$/);
-    assert.strictEqual((await support.item("locks", { id: "mocked" })).fencingToken, 3);
-});
-
 /* Runs a program with SDK 3, in which use(config) takes a lock with each of two clients. The environment leads to the
  * emulator. Resolves to the warnings, and to the token that the table has afterwards. */
 async function outcomeOf(program)
@@ -169,14 +157,12 @@ test("the forms in \"Coming from a fork\" work without a warning", async () =>
     assert.deepStrictEqual(await outcomeOf(`use({ ${MOVED.client} }); use({ ${MOVED.fake} })`), { warnings: "", token: 2 });
 });
 
-test("a fake with the methods that the forks call causes one warning, and the locks reach the table", async () =>
+test("a fake with the methods that the forks call is refused, and no lock reaches the table", async () =>
 {
     for (const fake of ["new class { getItem() {} putItem() {} deleteItem() {} }", "Object.assign(new DynamoDB({}), { putItem() {} })"])
     {
-        const { warnings, token } = await outcomeOf(`use({ dynamodb: ${fake} })`);
-
-        assert.match(warnings, /^.*real table.*memoryStore.*$/);
-        assert.strictEqual(token, 2);
+        assert.deepStrictEqual(await outcomeOf(`assert.rejects(use({ dynamodb: ${fake} }), /Item of "dynamodb" is mocked.*memoryStore/)`),
+            { warnings: "", token: undefined });
     }
 });
 

@@ -4,7 +4,7 @@
 
 const { agentOfSdk3, settingsOf } = require("./agent.js");
 const { validationError } = require("../options/config.js");
-const { warnOnce } = require("../base/errors.js");
+const { errorOf, warnOnce } = require("../base/errors.js");
 const { checkNames } = require("../options/options.js");
 
 const METHODS = ["get", "put", "delete"];
@@ -43,14 +43,14 @@ function isMock(method)
     return method?.mock !== undefined || method?.isSinonProxy === true;
 }
 
-/* True if requests must go through the object's own get, put and delete: it is a mock of a DocumentClient, a real one
- * with replaced methods, or an instance of a program's own class. */
+/* True if all requests of a new lock client must go through the object's own get, put and delete: it is a mock of a
+ * DocumentClient, a real one with replaced methods, or an instance of a program's own class. */
 function speaksForItself(dynamodb)
 {
     const service = serviceOf(dynamodb);
 
     return METHODS.every(name => typeof dynamodb[name] === "function") &&
-        (!(isSdk2(service) || isSdk3(service)) || isMock(dynamodb.send) ||
+        (!(isSdk2(service) || isSdk3(service)) || isMock(dynamodb.send) || overridesSdk2(dynamodb) ||
             METHODS.some(name => Object.hasOwn(dynamodb, name) || isMock(dynamodb[name])));
 }
 
@@ -68,23 +68,26 @@ function isOverridden(dynamodb, name)
     return methods.size > 1;
 }
 
-/** Call this before sending requests for a client that did not speak for itself when its lock client was created. Calling
- * its methods instead could move the locks, which would then not exclude the processes of earlier releases.
- * @param {any} dynamodb */
-function warnIfBypassed(dynamodb)
+/** Returns the first of get, put and delete that a mock or a subclass has replaced.
+ * @type {(dynamodb: any) => string | undefined} */
+function overriddenMethod(dynamodb)
 {
-    if (METHODS.some(name => isMock(dynamodb[name]) || isOverridden(dynamodb, name)))
-    {
-        warnOnce("ddblock does not call get, put or delete of \"dynamodb\" if a subclass overrides them, or if they are " +
-            "mocked after the lock client was created, so the locks go directly to the table. Install mocks first, and " +
-            "pass a subclass inside a plain object whose get, put and delete call it. If that moves the locks, first " +
-            "stop all processes that use them");
-    }
+    return METHODS.find(name => isMock(dynamodb[name]) || isOverridden(dynamodb, name));
+}
+
+/** True for a DocumentClient of SDK 2 with such a method. One of SDK 3 is left out, because its overrides and mocks usually
+ * return a promise and ignore the callback, so they would write a lock and never say so.
+ * @type {(dynamodb: any) => boolean} */
+function overridesSdk2(dynamodb)
+{
+    return isSdk2(serviceOf(dynamodb)) && METHODS.every(name => typeof dynamodb[name] === "function") &&
+        overriddenMethod(dynamodb) !== undefined;
 }
 
 /** True if a method of a real client is a mock, or the client's own. New Relic's agent gives each client of SDK 2 its own
  * methods too, but those keep the inherited one under a symbol, and count as that method (instrumentation/aws-sdk/v2/dynamodb.js
- * and assignOriginal in shim/shim.js, both in lib/ of the package newrelic).
+ * and assignOriginal in shim/shim.js, both in lib/ of the package newrelic). node:test restores a mock by making the
+ * inherited method the client's own.
  * @type {(dynamodb: any, name: string) => boolean} */
 function isReplaced(dynamodb, name)
 {
@@ -92,15 +95,62 @@ function isReplaced(dynamodb, name)
     const inherited = Object.getPrototypeOf(dynamodb)?.[name];
     const isTraced = inherited !== undefined && Object.getOwnPropertySymbols(method).some(key => method[key] === inherited);
 
-    return isMock(method) || (isTraced ? isMock(inherited) : Object.hasOwn(dynamodb, name));
+    return isMock(method) || (isTraced ? isMock(inherited) : Object.hasOwn(dynamodb, name) && method !== inherited);
 }
 
-/* True if the object has a getItem, putItem or deleteItem that is not the SDK's. */
-function fakesItemMethods(dynamodb)
+/** Returns the first of getItem, putItem and deleteItem that the object has, but not from the SDK.
+ * @type {(dynamodb: any) => string | undefined} */
+function fakedItemMethod(dynamodb)
 {
     const isReal = isSdk2(dynamodb) || isSdk3(dynamodb);
 
-    return ITEM_METHODS.some(name => typeof dynamodb[name] === "function" && (!isReal || isReplaced(dynamodb, name)));
+    return ITEM_METHODS.find(name => typeof dynamodb[name] === "function" && (!isReal || isReplaced(dynamodb, name)));
+}
+
+/** @type {(dynamodb: any) => boolean} */
+function fakesItemMethods(dynamodb)
+{
+    return fakedItemMethod(dynamodb) !== undefined;
+}
+
+/** Returns a replaced method that the library would not call. Without the library, fallback.js calls all but get, put and
+ * delete. Tracers wrap send with an ordinary function, so only a test framework's mock of send counts.
+ * @type {(dynamodb: any, hasLibrary: boolean) => string | undefined} */
+function bypassedMethod(dynamodb, hasLibrary)
+{
+    const overridden = overriddenMethod(dynamodb);
+
+    if (overridden !== undefined || !hasLibrary)
+    {
+        return overridden;
+    }
+    return isMock(dynamodb.send) ? "send" : fakedItemMethod(serviceOf(dynamodb));
+}
+
+/** Call this before a call begins, unless its requests go to the client's own get, put and delete.
+ * @type {(dynamodb: any, hasLibrary: boolean) => void} */
+function refuseIfBypassed(dynamodb, hasLibrary)
+{
+    const name = bypassedMethod(dynamodb, hasLibrary);
+
+    if (name !== undefined)
+    {
+        throw errorOf("INVALID", `the method ${name} of "dynamodb" is mocked or overridden, but the locks would bypass it and ` +
+            "reach a real table. Pass an unchanged SDK client, or in tests use memoryStore(); see docs/testing.md");
+    }
+}
+
+/** Call this before a later request of a lock. A refusal would leave the lock in the table.
+ * @type {(dynamodb: any, hasLibrary?: boolean) => void} */
+function warnIfBypassed(dynamodb, hasLibrary = false)
+{
+    const name = bypassedMethod(dynamodb, hasLibrary);
+
+    if (name !== undefined)
+    {
+        warnOnce(`a lock does not call the method ${name} of "dynamodb", which was replaced after its acquisition began, ` +
+            "so its requests still reach the table");
+    }
 }
 
 /* Resolves credentials in any form that the SDKs accept: an object, a function, or a Credentials object of SDK 2. */
@@ -205,4 +255,7 @@ function placeOf(dynamodb)
     return placeOfOptions(dynamodb);
 }
 
-module.exports = { FIELDS, fakesItemMethods, isMock, isSdk2, isSdk3, placeOf, serviceOf, speaksForItself, warnIfBypassed };
+module.exports = {
+    FIELDS, fakesItemMethods, isMock, isSdk2, isSdk3, overridesSdk2, placeOf, refuseIfBypassed, serviceOf, speaksForItself,
+    warnIfBypassed
+};
