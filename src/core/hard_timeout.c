@@ -6,9 +6,10 @@
 /* A tenth of the hard timeout is reserved for the last reply, but no more than this. */
 enum { LAST_REPLY_MS_MAX = 250 };
 
-/* The pause for other processes ends this long before the hard timeout, since even a healthy store
- * may need that long for a request. */
-enum { AFTER_PAUSE_MS = 500 };
+/* The pause for other processes leaves a quarter of the hard timeout, or time for this many writes
+ * like the last one if that is more. A healthy store needs no more than AFTER_PAUSE_MS_MAX, even to
+ * connect. */
+enum { AFTER_PAUSE_WRITES = 4, AFTER_PAUSE_MS_MAX = 500 };
 
 static struct instant before(struct instant instant, struct duration duration)
 {
@@ -36,9 +37,17 @@ bool hard_timeout_has_passed(const struct step *step)
     return !instant_before(step->event->now, step->machine->params.hard_timeout.end);
 }
 
-struct instant hard_timeout_pause_end(const struct machine *machine)
+struct instant hard_timeout_pause_end(const struct step *step)
 {
-    return before(machine->params.hard_timeout.end, duration_from_ms(AFTER_PAUSE_MS));
+    struct instant end = step->machine->params.hard_timeout.end;
+    struct duration quarter =
+        duration_scale(instant_until(step->machine->acquire.began, end), 1, 4);
+    struct duration write = step->event->last_write_took;
+    struct duration writes =
+        write.ns > 0 ? duration_scale(write, AFTER_PAUSE_WRITES, 1) : DURATION_FOREVER;
+    struct duration most = duration_from_ms(AFTER_PAUSE_MS_MAX);
+
+    return before(end, duration_min(duration_max(quarter, writes), most));
 }
 
 struct instant hard_timeout_take_overs_end(const struct machine *machine)

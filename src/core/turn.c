@@ -32,6 +32,7 @@ void turn_end(struct turn *turn, const struct machine *machine, struct instant n
     }
     turn->token = machine->hold.token;
     turn->of_slot = of_slot;
+    turn->write_took = duration_from_ms(machine->hold.write_took_ms);
     turn->held_for.ns += instant_until(machine->hold.announced_at, now).ns;
     longest_turn =
         duration_scale(machine->config.poll,

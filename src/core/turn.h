@@ -17,6 +17,8 @@ struct turn {
     bool wanted;               /* other processes are known to want the lock */
     /* How many times in a row we let others go first, and nobody took the lock. */
     uint8_t in_vain;
+    /* How long the last acquisition's write took; 0: another process sent it. */
+    struct duration write_took;
 };
 
 /* Updates the turn after the machine has released a fail-open lock. */

@@ -31,7 +31,7 @@ void wait_listed_begin(const struct step *step)
     struct machine *machine = step->machine;
 
     acquire_start_limits(step);
-    machine->resume_at = instant_min(wait_listed_until(machine), hard_timeout_pause_end(machine));
+    machine->resume_at = instant_min(wait_listed_until(machine), hard_timeout_pause_end(step));
     machine_move(machine, STATE_WAIT_LISTED);
 }
 

@@ -192,10 +192,32 @@ static void take_a_long_turn(void)
     assert_int_equal(release(f, lock), DDBLOCK_OK);
 }
 
-CASE(the_pause_for_others_leaves_half_a_second)
+/* Returns for how long a call pauses after a long turn whose acquiring write took write_ms. */
+static int64_t pause_ms_after(int64_t write_ms, int64_t hard_timeout_ms)
 {
-    take_a_long_turn();
-    assert_int_equal(expect_result(call(), answers, DDBLOCK_OK, NULL), HARD_MS - 500);
+    ddblock_lock *lock = call();
+
+    pass(write_ms, stalls);
+    answers();
+    pass(30000, answers);
+    assert_int_equal(release(f, lock), DDBLOCK_OK);
+    lock = call_with(within(hard_timeout_ms, DDBLOCK_AUTO));
+    return expect_result(lock, answers, DDBLOCK_OK, NULL);
+}
+
+CASE(the_pause_for_others_takes_three_quarters_of_a_short_wait)
+{
+    assert_int_equal(pause_ms_after(1, 400), 270);
+}
+
+CASE(the_pause_for_others_leaves_time_for_four_slow_writes)
+{
+    assert_int_equal(pause_ms_after(40, 400), 400 - 4 * 40);
+}
+
+CASE(the_pause_for_others_need_not_leave_more_than_half_a_second)
+{
+    assert_int_equal(pause_ms_after(200, HARD_MS), HARD_MS - 500);
 }
 
 CASE(another_calls_pause_does_not_cost_a_free_lock)
@@ -205,7 +227,7 @@ CASE(another_calls_pause_does_not_cost_a_free_lock)
     take_a_long_turn();
     pausing = call_with(within(DDBLOCK_FOREVER, DDBLOCK_FOREVER));
     assert_int_equal(expect_result(call_with(within(100, DDBLOCK_AUTO)), answers, DDBLOCK_OK, NULL),
-                     0);
+                     75);
     (void)expect_result(pausing, answers, DDBLOCK_OK, NULL);
 }
 

@@ -185,6 +185,7 @@ static void note_sent(struct checker *checker, const struct history_event *event
     if (event->item != acquisition->item) {
         go_on(checker, event);
     }
+    acquisition->last_sent_ns = event->at_ns;
     acquisition->tried_take_over |= event->write == WRITE_TAKE_OVER;
     if (event->write == WRITE_JOIN) {
         acquisition->number = event->number;
@@ -316,6 +317,7 @@ bool checker_feed(struct checker *checker, const struct history_event *event)
         check_look(checker, event);
         checker_note_busy(checker, event);
         checker_note_hurry(checker, event);
+        checker_note_reply_time(checker, event);
         break;
     case HISTORY_NOTICE:
         checker->told_ns[event->actor] = event->at_ns;

@@ -92,7 +92,8 @@ struct acquisition {
     int64_t hard_timeout_ns; /* this and the next two are as in struct history_event */
     int64_t waits_end_ns;
     int64_t take_overs_end_ns;
-    bool has_result; /* with a hard timeout: its program has got the lock or a failure */
+    int64_t last_sent_ns; /* when it sent its latest request */
+    bool has_result;      /* with a hard timeout: its program has got the lock or a failure */
 };
 
 /* A guid that was sent, and how long its sender may believe by it, counted from the first time. */
@@ -150,8 +151,9 @@ struct checker {
     uint32_t lives[ACTORS_MAX];                      /* how often each has died */
     struct observed observed[ACTORS_MAX][ITEMS_MAX]; /* of the last acquisition of each that was not
                                                  acquired */
-    int64_t told_ns[ACTORS_MAX]; /* when each last got an event, or ceased to believe */
-    int64_t busy_ns[ACTORS_MAX]; /* when each last knew the lock to be busy */
+    int64_t told_ns[ACTORS_MAX];           /* when each last got an event, or ceased to believe */
+    int64_t busy_ns[ACTORS_MAX];           /* when each last knew the lock to be busy */
+    int64_t quickest_reply_ns[ACTORS_MAX]; /* of all that each has got; 0: none */
     bool calm;
     int64_t calm_ns;
     int64_t round_trip_ns;

@@ -61,6 +61,7 @@ void check_looked(struct checker *checker, const struct history_event *event);
 
 /* checker_on_time.c */
 void check_result_on_time(struct checker *checker, const struct history_event *event);
+void checker_note_reply_time(struct checker *checker, const struct history_event *event);
 void check_request_on_time(struct checker *checker, const struct history_event *event);
 
 /* False if a take-over at that time would not fit into the acquisition's hard timeout. */

@@ -4,9 +4,12 @@
 
 /* From docs/protocol.md, not from the code that is checked. The first two are measured by a clock
  * that is 10 % fast or slow, the most that a world has. */
-#define REPLY_NS_MIN       INT64_C(900000000)
-#define AFTER_PAUSE_NS_MIN INT64_C(450000000)
-#define ROUNDING_NS        INT64_C(1000)
+#define REPLY_NS_MIN          INT64_C(900000000)
+#define AFTER_PAUSE_NS_ENOUGH INT64_C(450000000)
+#define ROUNDING_NS           INT64_C(1000)
+
+/* The pause leaves time for four writes, but the clock's rate may have changed since the last. */
+enum { AFTER_PAUSE_REPLIES = 3 };
 
 /* A loop that had no random bytes asks for them again within this time. */
 #define RESUMING_NS INT64_C(12000000)
@@ -59,6 +62,23 @@ static void check_request_after_result(struct checker *checker, const struct his
     }
 }
 
+void checker_note_reply_time(struct checker *checker, const struct history_event *event)
+{
+    int64_t took_ns = event->at_ns - checker_acquisition(checker, event->acquisition)->last_sent_ns;
+    int64_t *quickest_ns = &checker->quickest_reply_ns[event->actor];
+
+    if (!event->failed && (*quickest_ns == 0 || took_ns < *quickest_ns)) {
+        *quickest_ns = took_ns > 0 ? took_ns : 1;
+    }
+}
+
+static int64_t least_after_pause_ns(const struct checker *checker, uint32_t actor)
+{
+    int64_t replies_ns = AFTER_PAUSE_REPLIES * checker->quickest_reply_ns[actor];
+
+    return replies_ns < AFTER_PAUSE_NS_ENOUGH ? replies_ns : AFTER_PAUSE_NS_ENOUGH;
+}
+
 void check_request_on_time(struct checker *checker, const struct history_event *event)
 {
     const struct acquisition *own = checker_acquisition(checker, event->acquisition);
@@ -81,7 +101,7 @@ void check_request_on_time(struct checker *checker, const struct history_event *
     }
     /* Only the pause for other processes can delay a first request outside a wait list. */
     if (is_first && !own->in_wait_list && event->asked_ns > own->started_ns &&
-        event->asked_ns > own->hard_timeout_ns - AFTER_PAUSE_NS_MIN &&
+        event->asked_ns > own->hard_timeout_ns - least_after_pause_ns(checker, event->actor) &&
         has_run_since(checker, own, own->started_ns)) {
         checker_broken(checker, event, 16, "the pause for others leaves too little time");
     }

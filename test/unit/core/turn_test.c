@@ -13,7 +13,8 @@ enum { CONTENDERS_MAX = 8, LATENCY_MS = 1, TIME_MS = 1000 * 1000, TURNS = 400 };
 struct contender {
     struct machine machine;
     struct machine_config config;
-    struct duration limit; /* for how long it waits before it asks again */
+    struct duration limit;   /* for how long it waits before it asks again */
+    int64_t hard_timeout_ms; /* 0: it has none */
     struct turn turn;
     struct instant wake_at;
     struct instant done_at; /* when it releases; never: it does not hold */
@@ -60,8 +61,12 @@ static void step(struct contest *contest, struct contender *own, enum event_kind
 
 static void ask_for_it(struct contest *contest, struct contender *own)
 {
-    const struct machine_params params = {.by_time = true, .timeout = own->limit};
+    struct machine_params params = {.by_time = true, .timeout = own->limit};
 
+    if (own->hard_timeout_ms > 0) {
+        params.hard_timeout =
+            hard_timeout_from(contest->now, duration_from_ms(own->hard_timeout_ms));
+    }
     machine_init(&own->machine, &own->config, &params);
     if (contest->polite) {
         own->machine.acquire.others_turn_until = own->turn.free_until;
@@ -79,6 +84,7 @@ static void step(struct contest *contest, struct contender *own, enum event_kind
         .random = chance(contest),
         .touched = {INT64_MIN},
         .fresh = &fresh,
+        .last_write_took = own->turn.write_took,
         .outcome = kind == EVENT_REPLY ? &own->outcome : NULL,
     };
     uint32_t bits = chance(contest);
@@ -245,4 +251,31 @@ TEST(turns_are_fair_if_one_contender_polls_more_often)
     result = run(&contest);
     print_message("%u and %u turns\n", contest.contenders[0].turns, contest.contenders[1].turns);
     assert_true(result.most <= 3 * result.least);
+}
+
+/* Returns how many turns a patient process gets beside one that waits only so long. */
+static unsigned turns_beside(struct duration limit, int64_t hard_timeout_ms)
+{
+    struct contest contest = begin(2, 200, true);
+
+    contest.contenders[0].limit = limit;
+    contest.contenders[0].hard_timeout_ms = hard_timeout_ms;
+    (void)run(&contest);
+    return contest.contenders[1].turns;
+}
+
+/* The waits take nine tenths of a hard timeout. */
+TEST(a_short_hard_timeout_leaves_others_as_many_turns_as_an_ordinary_one)
+{
+    static const int64_t timeouts_ms[] = {100, 200, 500};
+
+    for (size_t i = 0; i < ARRAY_SIZE(timeouts_ms); i++) {
+        unsigned ordinary = turns_beside(duration_from_ms(timeouts_ms[i] * 9 / 10), 0);
+        unsigned hard = turns_beside(DURATION_FOREVER, timeouts_ms[i]);
+
+        print_message("%lld ms: %u turns beside a hard timeout, else %u\n",
+                      (long long)timeouts_ms[i], hard, ordinary);
+        assert_true(ordinary > 0);
+        assert_true(hard * 10 >= ordinary * 9);
+    }
 }
