@@ -1,4 +1,5 @@
-/* periodic_test.c - an engine on a lock file that is idle for days, or has a long backlog. */
+/* periodic_test.c - an engine on a lock file that is idle for a long time, or has a long backlog.
+ */
 #include <fcntl.h>
 #include <stdatomic.h>
 #include <sys/stat.h>
@@ -11,9 +12,12 @@
 #include "engine/fixture.h"
 #include "engine/loop/engine.h"
 
-enum { ELEVEN_DAYS_S = 11 * 24 * 60 * 60, TRIES_MAX = 6000 };
+/* docs/lock-files.md promises the first. The second is the period at which a holder checks that its
+ * file still exists. */
+enum { TOUCH_MS = 10 * 60 * 1000, CHECK_MS = 1000, TRIES_MAX = 6000 };
 
 static _Atomic int64_t ahead_ms;
+static _Atomic int64_t longest_sleep_ms; /* of those with an end that the engine has asked for */
 
 struct instant __real_clock_now(void);
 struct instant __wrap_clock_now(void);
@@ -28,10 +32,19 @@ struct instant __wrap_clock_now(void)
 }
 
 /* The kernel's timer does not know that the clock has jumped. So an engine that wants to wake at
- * all wakes every 10 ms. */
+ * all wakes every 10 ms, and the test checks how long it would have slept. */
 static struct instant soon_or_never(struct instant until)
 {
-    return instant_is_never(until) ? until : instant_add(__real_clock_now(), duration_from_ms(10));
+    int64_t sleep_ms = 0;
+
+    if (instant_is_never(until)) {
+        return until;
+    }
+    sleep_ms = duration_to_ms(instant_until(__wrap_clock_now(), until));
+    if (sleep_ms > longest_sleep_ms) {
+        longest_sleep_ms = sleep_ms;
+    }
+    return instant_add(__real_clock_now(), duration_from_ms(10));
 }
 
 void __wrap_waker_set(struct waker *waker, struct instant until)
@@ -44,7 +57,7 @@ void __wrap_waker_wait(struct waker *waker, struct instant until)
     __real_waker_wait(waker, soon_or_never(until));
 }
 
-/* Lets eleven days pass, and waits until each file in the store's directory has been touched. */
+/* Lets ten minutes pass, and waits until each file in the store's directory has been touched. */
 static void expect_touches(const struct fixture *f)
 {
     static const char *const parts[] = {"locks", "locks-wal", "locks-shm", "locks-life"};
@@ -55,7 +68,7 @@ static void expect_touches(const struct fixture *f)
     for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
         assert_int_equal(utimensat(dir, parts[i], old, 0), 0);
     }
-    ahead_ms += INT64_C(1000) * ELEVEN_DAYS_S;
+    ahead_ms += TOUCH_MS;
     for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
         struct stat status;
 
@@ -68,14 +81,23 @@ static void expect_touches(const struct fixture *f)
     (void)close(dir);
 }
 
+/* The engine sleeps at least once between the second and the third round of touches. */
+static void expect_touches_and_sleeps(const struct fixture *f, int64_t sleep_ms_max)
+{
+    expect_touches(f);
+    longest_sleep_ms = 0;
+    expect_touches(f);
+    expect_touches(f);
+    assert_in_range(longest_sleep_ms, 0, sleep_ms_max);
+}
+
 TEST_WITH(the_files_of_a_fail_closed_lock_are_touched, in_a_file, tear_down)
 {
     struct fixture *f = *state;
 
     f->client = open_client(f->store, DDBLOCK_FAIL_CLOSED, 1000, 0);
     f->lock = acquire_lock(f->client, &f->id);
-    expect_touches(f);
-    expect_touches(f);
+    expect_touches_and_sleeps(f, CHECK_MS);
 }
 
 TEST_WITH(the_files_of_a_store_without_locks_are_touched, in_a_file, tear_down)
@@ -84,8 +106,7 @@ TEST_WITH(the_files_of_a_store_without_locks_are_touched, in_a_file, tear_down)
 
     f->client = open_client(f->store, DDBLOCK_FAIL_OPEN, 60000, 0);
     assert_int_equal(ddblock_release(acquire_lock(f->client, &f->id), NULL), DDBLOCK_OK);
-    expect_touches(f);
-    expect_touches(f);
+    expect_touches_and_sleeps(f, TOUCH_MS);
 }
 
 /* Holds the engine up until its store is being closed. From then on, each line takes a second. */

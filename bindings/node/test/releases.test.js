@@ -5,6 +5,7 @@ const assert = require("assert");
 const test = require("node:test");
 
 const support = require("./support.js");
+const { errorReply } = require(`${support.ROOT}/test/support/wiretap.js`);
 const { acquire, inEachWay, release, testBesideOriginal, testEachWay, using } = require("./twins.js");
 
 const DENIED = "AccessDeniedException";
@@ -27,7 +28,7 @@ function warnedOf(way)
 async function afterFailedRelease(way, t, kind = "failClosed")
 {
     const front = await way.front(t);
-    const client = way[kind]({ dynamodb: front.dynamodb });
+    const client = way[kind]({ dynamodb: way.connect(front.endpoint, { maxRetries: 0 }) });
     const lock = await acquire(client, "a");
 
     front.denies = always;
@@ -57,6 +58,25 @@ testBesideOriginal("a fail-closed release can be repeated until it succeeds", as
     assert.strictEqual(await way.item("a"), undefined);
     assert.deepStrictEqual(warnedOf(way), []);
 });
+
+const OUTAGES = {
+    "is throttled": errorReply("ThrottlingException"),
+    "gets a server error": { ...errorReply("InternalServerError"), status: 500 },
+    "gets no reply": null
+};
+
+support.together("a repeated release fails in an outage", Object.assign({}, ...Object.entries(OUTAGES).flatMap(([how, denial]) =>
+    Object.entries({ "every request": always, "its delete": deletes }).map(([what, denies]) => inEachWay(`${what} ${how}`, async (way, t) =>
+    {
+        const { front, lock } = await afterFailedRelease(way, t);
+
+        Object.assign(front, { denies, denial });
+        await assert.rejects(lock.release(), { code: /Throttling|InternalServerError|NetworkingError|TimeoutError|ECONNRESET/ });
+        assert(await way.isHeld("a"));
+        front.denies = never;
+        await lock.release();
+        assert.strictEqual(await way.item("a"), undefined);
+    })))));
 
 for (const [state, change] of Object.entries({
     "gone": way => way.remove("a"),

@@ -1,4 +1,5 @@
-/* secrets.test.js - no error or warning shows a secret, whichever form the client's configuration has. */
+/* secrets.test.js - no error or warning shows a secret, whichever form the client's configuration has, and whatever
+ * becomes of a lock. */
 "use strict";
 
 const assert = require("assert");
@@ -8,7 +9,9 @@ const { inspect } = require("util");
 const { DynamoDB, DynamoDBClient } = require("@aws-sdk/client-dynamodb");
 const { DynamoDBDocument } = require("@aws-sdk/lib-dynamodb");
 
+const watch = require("./secret-watch.js");
 const support = require("./support.js");
+const { testEachWay } = require("./twins.js");
 const { errorReply, tap } = require(`${support.ROOT}/test/support/wiretap.js`);
 
 const MARK = "MARKED";
@@ -85,6 +88,51 @@ for (const [how, path] of Object.entries(PACKAGES))
         assert(warnings.length > 0);
         warnings.splice(0).forEach(warning => assertNoSecret(warning, "a warning"));
     });
+}
+
+const ITEMS = [{ Put: { TableName: "data", Item: { id: { S: "x" } } } }];
+
+/* Each gets a client, its lock "a" and the package. The lock has another holder, and the table may deny every request. */
+const LATER_USES = [
+    client => client.acquireLock("a", { waitMs: 0 }),
+    client => client.acquireLock("a", { hardTimeoutMs: 0 }),
+    client => client.acquireLocks(["b", "a"], { waitMs: 0 }),
+    client => client.listLocks(),
+    client => client.breakLock("a", {}),
+    (client, lock) => lock.ensure(Number.MAX_SAFE_INTEGER),
+    (client, lock, { commit }) => commit([lock], ITEMS, { timeoutMs: 200 }),
+    (client, lock) => lock.fence(),
+    (client, lock) => lock.release(),
+    (client, lock) => lock.release(),
+    (client, lock) => lock.ensure(1),
+    client => client.close(),
+    client => client.acquireLock("a")
+];
+
+for (const kind of ["failOpen", "failClosed"])
+{
+    for (const isDenied of [true, false])
+    {
+        testEachWay(`the errors of a ${kind} lock that is ${isDenied ? "denied" : "taken"} show neither a key nor its guid`, async (way, t) =>
+        {
+            const front = await way.front(t);
+            const client = way[kind]({ dynamodb: front.dynamodb });
+            const lock = await client.acquireLock("a");
+            const guids = [(await way.item("a")).guid];
+            const errors = [];
+
+            lock.on("lost", error => errors.push(error));
+            front.denies = () => isDenied;
+            await way.usurp("a", kind === "failClosed" && { fencingToken: undefined, leaseDurationMs: undefined });
+            guids.push((await way.item("a")).guid);
+            for (const use of LATER_USES)
+            {
+                await Promise.resolve().then(() => use(client, lock, way.ddblock)).catch(error => errors.push(error));
+            }
+            assert(errors.length >= LATER_USES.length / 2 && !errors.some(error => error instanceof TypeError), inspect(errors));
+            [...errors, ...warnings].forEach(error => watch.assertNoSecret(error, guids));
+        });
+    }
 }
 
 support.mustEnd();

@@ -13,6 +13,8 @@ const path = require("path");
 const readline = require("readline");
 const test = require("node:test");
 
+const { SECRET_KEY } = require("./secret-watch.js");
+
 const ROOT = path.join(__dirname, "..", "..", "..");
 const MODULES = path.join(ROOT, "test", "npm", "node_modules");
 
@@ -37,7 +39,7 @@ const PATIENCE_MS = 60000;
 /* The emulator keeps the tables of each access key apart: nobody meets ours. */
 const KEYS = {
     accessKeyId: process.env.NODE_TEST_KEY ?? `NODE${crypto.randomBytes(8).toString("hex")}`,
-    secretAccessKey: "made-up"
+    secretAccessKey: SECRET_KEY
 };
 
 /* SDK 2 with DynamoDB alone, loaded at its first use: all of it takes most of a second in each process. */
@@ -53,17 +55,17 @@ function place(endpoint = ENDPOINT)
     return { endpoint, region: "us-east-1", ...KEYS };
 }
 
-function documentClient(endpoint = ENDPOINT)
+function documentClient(endpoint = ENDPOINT, settings = {})
 {
     const { DynamoDB } = sdk2();
 
-    return new DynamoDB.DocumentClient(place(endpoint));
+    return new DynamoDB.DocumentClient({ ...place(endpoint), ...settings });
 }
 
 /* An object of the program's own around an SDK client. The package sends its requests through this, not the library. */
-function wrapper(endpoint = ENDPOINT)
+function wrapper(endpoint = ENDPOINT, settings = {})
 {
-    const sdk = documentClient(endpoint);
+    const sdk = documentClient(endpoint, settings);
 
     return { get: sdk.get.bind(sdk), put: sdk.put.bind(sdk), delete: sdk.delete.bind(sdk) };
 }

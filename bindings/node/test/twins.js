@@ -38,17 +38,18 @@ class Way
         this.hasLibrary = hasLibrary;
     }
 
-    /* Returns a "dynamodb" behind a proxy, which records the operations in sent. It denies the requests for which
-     * denies(operation, parameters) is true, and drops the reply to those for which dropsReply(operation) is. */
+    /* Returns a "dynamodb" behind a proxy, which records the operations in sent. It answers the requests for which
+     * denies(operation, parameters) is true with its member denial, and drops the reply to those for which
+     * dropsReply(operation) is. */
     async front(t)
     {
-        const front = { sent: [], denies: () => false, dropsReply: () => false };
+        const front = { sent: [], denies: () => false, denial: errorReply("AccessDeniedException"), dropsReply: () => false };
         const { env } = await tap(t, support.ENDPOINT, async (operation, parameters, send) =>
         {
             front.sent.push(operation);
             if (await front.denies(operation, parameters))
             {
-                return errorReply("AccessDeniedException");
+                return front.denial;
             }
             const reply = await send(parameters);
 
