@@ -74,3 +74,10 @@ endif()
 if(SYSTEMD_FOUND)
     add_loop(sd_event PkgConfig::SYSTEMD)
 endif()
+
+# The HTTP service, if its server library is installed.
+pkg_check_modules(MICROHTTPD IMPORTED_TARGET libmicrohttpd)
+if(MICROHTTPD_FOUND)
+    add_executable(example_wallet http/wallet.c)
+    target_link_libraries(example_wallet PRIVATE ddblock_static PkgConfig::MICROHTTPD)
+endif()

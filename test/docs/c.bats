@@ -280,21 +280,21 @@ released the fail-open lock' ]
 
 @test "examples/README.md: its lines compile every example" {
     local file
-    pkg-config --exists libuv libevent glib-2.0 libsystemd || skip 'the library of an event loop is missing'
+    pkg-config --exists libuv libevent glib-2.0 libsystemd libmicrohttpd || skip 'the library of an example is missing'
     cp -r "$ROOT/examples" .
     cd examples
     sessions examples/README.md | tee lines | does_what_it_shows
-    for file in {,loops/}*.{c,cpp} demo/*.c; do
+    for file in {,loops/}*.{c,cpp} {demo,http}/*.c; do
         grep -F " $file " lines
     done
 }
 
 @test "the examples and the manual's whole programs compile with -std=c17" {
     local flags
-    flags=$(pkg-config --cflags ddblock libuv libevent glib-2.0 libsystemd) ||
-        skip 'the library of an event loop is missing'
+    flags=$(pkg-config --cflags ddblock libuv libevent glib-2.0 libsystemd libmicrohttpd) ||
+        skip 'the library of an example is missing'
     # shellcheck disable=SC2086 # into words
-    cc -std=c17 -Wall -Werror -fsyntax-only $flags ./*.c "$ROOT"/examples/{,demo/,loops/,shards/}*.c
+    cc -std=c17 -Wall -Werror -fsyntax-only $flags ./*.c "$ROOT"/examples/{,demo/,http/,loops/,shards/}*.c
 }
 
 @test "cpp.md: the first program runs, compiled as the page says" {
