@@ -49,6 +49,7 @@ typedef struct ddblock_futexes {
     size_t count;
     ddblock_lock *locks[DDBLOCK_GROUP_MAX];
     atomic_uint futexes[DDBLOCK_GROUP_MAX];
+    _Atomic int64_t heartbeats_end_ns; /* on the clock of ddblock_python_now_ns; 0 means never */
 } ddblock_futexes;
 
 /* The struct to pass as the option log_user when the log function is ddblock_python_log. */
@@ -116,6 +117,12 @@ DDBLOCK_API void ddblock_python_log(void *user, ddblock_log_level level, const c
 DDBLOCK_API ddblock_status ddblock_python_credentials(void *user,
                                                       ddblock_credentials *ret_credentials,
                                                       ddblock_error *error);
+
+/* The acquire option wants_heartbeats. `user` is a ddblock_futexes. */
+DDBLOCK_API int ddblock_python_wants_heartbeats(void *user);
+
+/* Has ddblock_python_wants_heartbeats return 0 from this time on. Only the first call counts. */
+DDBLOCK_API void ddblock_python_end_heartbeats(ddblock_futexes *user, int64_t end_ns);
 
 /* Exports the private function lock_gave_up_on_dead. Returns 0 or 1. */
 DDBLOCK_API unsigned ddblock_python_gave_up_on_dead(ddblock_lock *lock);

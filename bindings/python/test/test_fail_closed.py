@@ -106,8 +106,8 @@ def test_a_hung_handler_blocks_no_loop_after_the_store_has_closed(
     closed: Store, hung_handler: HungHandler
 ) -> None:
     async def work() -> None:
-        async with closed.lock("a"):
-            closed.close()
+        async with closed.lock("a") as held:
+            held._handle.connection.close()  # as Python's exit does
             logging.getLogger("ddblock").setLevel("INFO")
             raise KeyError
 

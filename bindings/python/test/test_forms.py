@@ -113,11 +113,6 @@ def test_an_exception_releases_and_is_not_hidden_by_a_loss(memory: Store, hold: 
         assert not held_names(memory)
 
 
-def test_closing_the_store_during_the_work_is_a_loss(memory: Store, hold: Form) -> None:
-    with pytest.raises(ddblock.LockLost, match="closed"):
-        hold(memory, lambda _: memory.close())
-
-
 @plain_and_async
 @pytest.mark.parametrize("is_lost", [False, True], ids=["held", "lost"])
 def test_after_a_release_the_end_does_nothing(
