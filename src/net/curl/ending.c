@@ -214,6 +214,8 @@ void transfer_give_up(struct transfer *transfer)
     if (transfer->route.sent) {
         http_curl_sockets_doubt(&transfer->origin->sockets, transfer->route.sent_at);
         fail(transfer, HTTP_IN_DOUBT, DDBLOCK_UNAVAILABLE, "timeout");
+    } else if (transfer->asked_name && transfer->route.socket < 0) {
+        fail(transfer, HTTP_NOT_SENT, DDBLOCK_UNAVAILABLE, "timed out while looking up the name");
     } else {
         fail(transfer, HTTP_NOT_SENT, DDBLOCK_UNAVAILABLE, "timed out while connecting");
     }

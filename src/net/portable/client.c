@@ -104,8 +104,9 @@ static void conclude(struct client *client, struct delivery *delivery)
 {
     if (delivery->state != DELIVERY_ENDED) {
         delivery_fail(client->courier, delivery, DDBLOCK_UNAVAILABLE,
-                      delivery->state == DELIVERY_PERMITTED ? "timeout"
-                                                            : "timed out while connecting");
+                      delivery->state == DELIVERY_PERMITTED
+                          ? "timeout"
+                          : "timed out while connecting or looking up the name");
     }
     buffer_finish(&client->returned.text);
     client->returned = *delivery;

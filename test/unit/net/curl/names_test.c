@@ -120,6 +120,17 @@ BY_NAME(a_first_lookup_that_hangs_is_a_timeout)
     assert_true(router->failures.unconnected);
 }
 
+BY_NAME(a_request_that_ends_during_libcurls_own_lookup_says_so)
+{
+    need_getaddrinfo();
+    use_plain_http();
+    network.answer = NAME_HANGS;
+    (void)submit((struct http_request){0});
+    RUN_UNTIL(network.curl_lookups > 0);
+    heap_set(&inside->deadlines, heap_first(&inside->deadlines), clock_now());
+    expect_failure(http_case_next_reply(&c), HTTP_NOT_SENT, "timed out while looking up the name");
+}
+
 BY_NAME(the_first_request_finds_the_address_for_all_if_the_book_cannot)
 {
     need_book();
