@@ -93,7 +93,7 @@ testWithoutLeaks("opening stores and clients", async () =>
 {
     await refuseEach(CLIENT, inMemory);
     await refuseEach(["calloc", "malloc"], () => fileStore(path.join(directory, "locks")));
-    await refuseEach([...CLIENT, "strdup"], onTable);
+    await refuseEach([...CLIENT, "malloc"], onTable);
     assert.throws(() => fileStore(directory), /directory/);
     assert.throws(() => onTable({ lockTable: "?" }), { status: "INVALID" });
     assert.throws(() => inMemory({ owner: "x".repeat(1000) }), { status: "INVALID" });
@@ -150,7 +150,7 @@ testWithoutLeaks("creating a table", async () =>
 {
     const client = onTable({ lockTable: "created" });
 
-    await refuseEach([...CALL, "strdup"], () => client.createTable());
+    await refuseEach([...CALL, "malloc"], () => client.createTable());
     await assert.rejects(client.createTable(), /exists already/);
 });
 

@@ -17,14 +17,14 @@ static void set_text(napi_env env, napi_value object, const char *name, const ch
     }
 }
 
-/* The property is not enumerable, because programs compare holders with objects like {owner}. */
-static void set_held_since(napi_env env, napi_value holder, const ddblock_info *info)
+/* Sets a property, unless the number is below least, which means that it is unknown. */
+static void set_number(napi_env env, napi_value object, const char *name, int64_t number,
+                       int64_t least)
 {
-    napi_property_descriptor property = {.utf8name = "heldSinceUnixMs", .attributes = napi_default};
-    int64_t unix_ms = ddblock_info_held_since(info);
+    napi_value value = NULL;
 
-    if (unix_ms >= 0 && napi_create_int64(env, unix_ms, &property.value) == napi_ok) {
-        (void)napi_define_properties(env, holder, 1, &property);
+    if (number >= least && napi_create_int64(env, number, &value) == napi_ok) {
+        (void)napi_set_named_property(env, object, name, value);
     }
 }
 
@@ -36,19 +36,8 @@ napi_value show_holder(napi_env env, const ddblock_info *info)
         (void)napi_set_named_property(env, holder, "owner", values_text(env, info->owner));
     }
     set_text(env, holder, "data", info->data, info->data_size);
-    set_held_since(env, holder, info);
+    set_number(env, holder, "heldSinceUnixMs", ddblock_info_held_since(info), 0);
     return holder;
-}
-
-/* Sets a property, unless the number is below least, which means that it is unknown. */
-static void set_number(napi_env env, napi_value object, const char *name, int64_t number,
-                       int64_t least)
-{
-    napi_value value = NULL;
-
-    if (number >= least && napi_create_int64(env, number, &value) == napi_ok) {
-        (void)napi_set_named_property(env, object, name, value);
-    }
 }
 
 /* Returns a JobRun of index.d.ts. */

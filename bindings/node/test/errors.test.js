@@ -40,10 +40,10 @@ test("a refusal has the npm package's message whatever the options, and names th
     };
 
     await holder.withLock("a", () => Promise.all([
-        assert.rejects(client().acquireLock("a", { waitMs: 0 }), refused),
-        assert.rejects(client().acquireLocks(["a"], { waitMs: 0 }), { ...refused, id: "a" }),
-        assert.rejects(client().withLock("a", assert.fail), refused),
-        assert.rejects(client().acquireLock("a"), refused)
+        assert.rejects(client().acquireLock("a", { waitMs: 0 }), support.withHolder(refused)),
+        assert.rejects(client().acquireLocks(["a"], { waitMs: 0 }), support.withHolder({ ...refused, id: "a" })),
+        assert.rejects(client().withLock("a", assert.fail), support.withHolder(refused)),
+        assert.rejects(client().acquireLock("a"), support.withHolder(refused))
     ]));
 });
 

@@ -151,7 +151,7 @@ test("in memory and in a file, a lock is waited for, listed and released, and a 
         const first = await client.acquireLock("a");
 
         await client.createTable();
-        await assert.rejects(other.acquireLock("a"), { ...BUSY, holder: { owner: "me" } });
+        await assert.rejects(other.acquireLock("a"), support.withHolder({ ...BUSY, holder: { owner: "me" } }));
         const [second] = await Promise.all([other.acquireLock("a", { waitMs: 60000 }), first.release()]);
         const [info] = await client.listLocks();
 

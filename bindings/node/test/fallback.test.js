@@ -66,7 +66,7 @@ test("with and without the addon, a holder has the time of its acquisition if th
     const id = { id: "since", sort: 0 };
     const config = { ...TABLE, dynamodb: new sdk3.DynamoDB(PLACE), leaseDurationMs: 60000 };
     const readers = [new full.FailOpen(config), new bare.FailOpen(config)];
-    const shown = () => Promise.all(readers.map(async reader => (await reader.showLock(id)).heldSinceUnixMs));
+    const shown = () => Promise.all(readers.map(async reader => ({ ...await reader.showLock(id) }).heldSinceUnixMs));
     const expectNone = async () => assert.deepStrictEqual(await shown(), [undefined, undefined]);
     const before = Date.now();
 

@@ -57,7 +57,7 @@ async function holderWith(client, id, data)
         ({ holder } = await client.acquireLock(id, { waitMs: 0 }).catch(error => error));
     }
     while (holder.data !== data);
-    return holder;
+    return support.timeless(holder);
 }
 
 test("data is what others read of the holder", async () =>
@@ -67,7 +67,7 @@ test("data is what others read of the holder", async () =>
     const lock = await client.acquireLock("led", { data: "at 10.0.0.5, \u00e4" });
 
     await assert.rejects(other.acquireLock("led", { waitMs: 0 }),
-        { code: "FailedToAcquireLock", holder: { owner: "leader", data: "at 10.0.0.5, \u00e4" } });
+        support.withHolder({ code: "FailedToAcquireLock", holder: { owner: "leader", data: "at 10.0.0.5, \u00e4" } }));
     lock.setData("moved");
     assert.deepStrictEqual(await holderWith(other, "led", "moved"), { owner: "leader", data: "moved" });
     lock.setData("");

@@ -25,7 +25,7 @@ testEachWay("all, in the order of their ids, or none", async way =>
     const held = await way.failOpen({ owner: "other" }).acquireLock("b");
 
     await assert.rejects(client.acquireLocks(["c", "b", "a"], { waitMs: 100 }),
-        { code: "FailedToAcquireLock", id: "b", holder: { owner: "other" } });
+        support.withHolder({ code: "FailedToAcquireLock", id: "b", holder: { owner: "other" } }));
     assert(!await way.isHeld("a") && !await way.isHeld("c"));
     await held.release();
     const locks = await client.acquireLocks(["c", "b", "a"], { data: "batch" });

@@ -30,8 +30,10 @@ test("from the first holder to the last", async () =>
     assert.deepStrictEqual(await other.showLock("leader"), { owner: "", held: false });
     const before = Date.now();
     const lock = await client.acquireLock("leader", { data: "http://10.0.0.5:8080/ä" });
-    const { writtenUnixMs, ...shown } = await other.showLock("leader");
+    const { writtenUnixMs, heldSinceUnixMs, ...shown } = await other.showLock("leader");
     assert(writtenUnixMs >= before && writtenUnixMs <= Date.now());
+    assert(heldSinceUnixMs >= before && heldSinceUnixMs <= Date.now());
+    assert.strictEqual(JSON.parse(JSON.stringify(await other.showLock("leader"))).heldSinceUnixMs, heldSinceUnixMs);
     assert.deepStrictEqual(shown, {
         owner: "me", data: "http://10.0.0.5:8080/ä", held: true, fencingToken: 1, leaseDurationMs: 20000
     });
@@ -55,7 +57,7 @@ test("keys of all types, and a lock that fails closed", async () =>
         });
         const lock = await client.acquireLock({ id, sort });
 
-        assert.deepStrictEqual(await client.showLock({ id, sort }), { owner: "me", held: true });
+        assert.deepStrictEqual(support.timeless(await client.showLock({ id, sort })), { owner: "me", held: true });
         await lock.release();
         assert.strictEqual((await client.showLock({ id, sort })).held, false);
         await assert.rejects(client.showLock(id), /missing required sortKey/);

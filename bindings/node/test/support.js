@@ -225,8 +225,27 @@ function patiently()
     return { signal: AbortSignal.timeout(PATIENCE_MS) };
 }
 
+/** Returns a holder or a LockInfo without the time of the acquisition, so that a test can compare the rest.
+ * @type {(holder: object) => object} */
+function timeless({ heldSinceUnixMs: _, ...rest })
+{
+    return rest;
+}
+
+/** Returns a check for assert.rejects. It is like the expected object, but compares the holder without that time.
+ * @type {(expected: { holder: object }) => (error: any) => true} */
+function withHolder({ holder, ...expected })
+{
+    return error =>
+    {
+        assert.deepStrictEqual(timeless(error.holder), holder);
+        Object.entries(expected).forEach(([name, value]) => assert.strictEqual(error[name], value, name));
+        return true;
+    };
+}
+
 module.exports = {
     ENDPOINT, KEYS, MODULES, PACKAGE, ROOT,
     copyWithoutAddon, createTable, documentClient, dropTable, eventually, item, mustEnd, patiently, place, run, runJest,
-    sdk2, sleep, startProxy, startSilent, together, wrapper
+    sdk2, sleep, startProxy, startSilent, timeless, together, withHolder, wrapper
 };

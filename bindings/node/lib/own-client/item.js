@@ -56,9 +56,9 @@ function stampOf(guid)
 function holderOf(item)
 {
     const holder = { owner: isGivenBack(item) ? "" : item.owner ?? "" };
-    const value = isHeld(item) && !isPause(item) ? stampOf(item.guid) : 0;
+    const heldSinceUnixMs = isHeld(item) && !isPause(item) ? stampOf(item.guid) : 0;
 
-    return value > 0 ? Object.defineProperty(holder, "heldSinceUnixMs", { value }) : holder;
+    return heldSinceUnixMs > 0 ? { ...holder, heldSinceUnixMs } : holder;
 }
 
 /* Returns a LockInfo of index.d.ts. A pause that has ended appears as a free lock. */
