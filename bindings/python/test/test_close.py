@@ -193,7 +193,12 @@ def test_no_block_begins_after_the_close(memory: Store) -> None:
         pytest.fail("the block has run without its lock")
 
 
-def test_keep_on_failure_keeps_the_lock_of_a_block(table: str) -> None:
+@pytest.mark.parametrize("ends_first", [False, True])
+def test_keep_on_failure_keeps_the_lock_of_a_block(
+    table: str, ends_first: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    if ends_first:  # A block on another thread can end before close() gets to its lock.
+        monkeypatch.setattr("ddblock._closing._release_others", lambda *_: None)
     with ddblock.dynamodb(table, fail_closed=True) as store:
         with lost_at_end(store.lock("a"), "keep_on_failure") as held:
             held.keep_on_failure()
