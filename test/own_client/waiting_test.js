@@ -88,6 +88,17 @@ test("a holder without a timestamp gets no extra wait, and the error says why", 
     assert.strictEqual((await scenario.tryOnce(10)).originalError, undefined);
 });
 
+test("after a refused takeover, a waiter watches for another lease, even if the item looks the same", async () =>
+{
+    const scenario = new Scenario();
+    let tries = 0;
+
+    scenario.putHolder("a", LEASE_MS);
+    scenario.dynamodb.put = (_, done) => done({ code: "ConditionalCheckFailedException" }, tries++);
+    await scenario.outcome(scenario.client.acquireLock("a", { waitMs: 2.5 * LEASE_MS }), 3 * LEASE_MS);
+    assert.strictEqual(tries, 2);
+});
+
 test("a try gets the lock after its client's background release", async () =>
 {
     const scenario = new Scenario();

@@ -21,15 +21,21 @@ class Sightings
 {
     /** @type {Map<string, { version: string, sinceMs: number }>} by lock, with the least recently read one first */
     #seen = new Map();
+    /** @type {WeakSet<object>} the config of each call that has read its lock */
+    #readers = new WeakSet();
 
-    /** Notes the item of a lock that was just read, and returns for how long the client has seen it unchanged.
+    /** Notes the item of a lock that was just read, and returns for how long the client has seen it unchanged. That counts
+     * only at a call's first read. A later one follows a refused takeover, which must not be repeated without a pause if the
+     * item only looks unchanged, as it may through a cache or a mock.
      * @param {import("../acquisition/implementation.js").Settings} config @param {any} [heldItem] is undefined if the lock is free
      * @returns {number} */
     note(config, heldItem)
     {
         const name = nameOf(config);
         const last = this.#seen.get(name);
+        const isFirstRead = !this.#readers.has(config);
 
+        this.#readers.add(config);
         this.#seen.delete(name);
         if (heldItem === undefined)
         {
@@ -43,7 +49,7 @@ class Sightings
         {
             this.#seen.delete(String(this.#seen.keys().next().value));
         }
-        return Math.floor(nowMs - sinceMs);
+        return isFirstRead ? Math.floor(nowMs - sinceMs) : 0;
     }
 }
 
