@@ -185,7 +185,7 @@ describe("Node.js's guide", { ...OPTIONS, concurrency: true }, () =>
             assert.match(await reader.runs("first.mjs", edit(program, ["await strict", `await ${free}; await strict`])), /^migrating$/m);
         });
 
-        test(`a lock is kept after an exception, unless the client is closed, ${hasAddon ? "with" : "without"} the addon`, async t =>
+        test(`a lock is kept after an exception, even if the client is closed, ${hasAddon ? "with" : "without"} the addon`, async t =>
         {
             const reader = await follower(t, { hasAddon });
             const start = block(guide, "createTable") + block(guide, "FailClosed").replace(/^await strict.*/m, "");
@@ -194,7 +194,6 @@ describe("Node.js's guide", { ...OPTIONS, concurrency: true }, () =>
 
             assert.match(await reader.runs("first.mjs", start + work), /^migrating$/m);
             assert.match(await reader.runs("first.mjs", `${start} try { ${failing} } finally { await strict.close(); }`, 1), /ReferenceError/);
-            assert.match(await reader.runs("first.mjs", start + failing, 1), /ReferenceError/);
             assert.match(await reader.runs("first.mjs", start + edit(work, ["30000", "0"]), 1), /FailedToAcquireLock/);
         });
 

@@ -37,7 +37,8 @@ class Table
         const config = { dynamodb, lockTable: "locks", partitionKey: "id", owner: "me", ...options };
 
         this.failsClosed = failsClosed;
-        this.client = failsClosed ? new FailClosed({ acquirePeriodMs: 200, ...config }) : new FailOpen({ leaseDurationMs: LEASE_MS, ...config });
+        this.client = failsClosed ? new FailClosed({ acquirePeriodMs: 200, ...config })
+            : new FailOpen({ leaseDurationMs: LEASE_MS, heartbeatPeriodMs: 0, ...config });
     }
 
     /** Returns an error if the condition fails.

@@ -166,7 +166,7 @@ test("a heartbeat that is never answered does not keep the process", () => asser
 
 test("withLock runs its work if the clock returns nothing", () => assertPrints(`
     performance.now = () => {};
-    console.log(await open().withLock("a", () => "worked"));`, "worked\n"));
+    console.log(await open({}, { heartbeatPeriodMs: 0 }).withLock("a", () => "worked"));`, "worked\n"));
 
 test("the guid is what randomBytes returns", () => assertPrints(`
     require("crypto").randomBytes = size => Buffer.alloc(size, 7);

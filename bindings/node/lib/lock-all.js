@@ -68,6 +68,19 @@ function withUnreleased(error, acquisitions, ended)
     return unreleased.length === 0 ? error : withText(error, note);
 }
 
+/** Gives the locks to the program, or throws if one of them is no longer held.
+ * @param {Acquisition[]} acquisitions */
+function handOver(acquisitions)
+{
+    const gone = acquisitions.find(each => !each.isHeld || each.impl.hasExpired);
+
+    if (gone !== undefined)
+    {
+        throw gone.loss ?? gone.lossOf(errorOf("LOST", "the lease ended while the other locks were being acquired"));
+    }
+    acquisitions.forEach(each => { each.keeper = "program"; });
+}
+
 /* acquire(id, options, { next, deadline }) acquires one lock, and next has the keys of the locks that follow it. keyOf(id)
  * converts an id to the form that the addon takes, and acquisitionOf and releaseAfterError are those of lock.js. signal,
  * waitMs and hardTimeoutMs apply to all locks together, and the other options to each. */
@@ -104,6 +117,7 @@ async function acquireAll(ids, { signal, waitMs, ...options }, { acquire, acquis
             locks[index] = lock;
             touch();
         }
+        handOver(locks.map(acquisitionOf));
         return Object.defineProperty(locks, ASYNC_DISPOSE, { value: disposerOf([...locks], acquisitionOf) });
     }
     catch (error)

@@ -6,7 +6,7 @@ const { once } = require("events");
 const test = require("node:test");
 
 const support = require("./support.js");
-const { testEachWay } = require("./twins.js");
+const { inEachWay, testEachWay } = require("./twins.js");
 const { FailClosed, memoryStore } = require(support.PACKAGE);
 
 const LOST = { code: "LockLost" };
@@ -91,8 +91,7 @@ test("through the program's own client, a read that hangs does not delay the rel
     answer(undefined, {});
 });
 
-/* One case covers both implementations and both calls, because it has to wait for a real period. */
-test("withLock reads its lock in the background, and acquireLock does not", async () =>
+async function readInBackground()
 {
     const items = new Map();
     const mock = mockClient(items);
@@ -111,4 +110,39 @@ test("withLock reads its lock in the background, and acquireLock does not", asyn
         breakAndWait(library, async () => library.breakLock("a", await library.showLock("a")))
     ]).finally(() => clearInterval(alive));
     assert.deepStrictEqual([mock.dynamodb.reads, ...abandoned.map(lock => lock.held)], [1, true, true]);
+}
+
+/* These wait for a real period. */
+support.together("withLock", {
+    "reads its lock in the background, and acquireLock does not": readInBackground,
+    ...inEachWay("warns if that read is denied", async (way, t) =>
+    {
+        const front = await way.front(t);
+
+        front.denies = operation => operation === "GetItem";
+        const { out } = await way.run(`
+            const alive = setTimeout(() => process.exit(), 30000);
+
+            await new ddblock.FailClosed({ ...table, dynamodb: connect("${front.endpoint}"), acquirePeriodMs: 1 }).withLock("a", () =>
+                new Promise(resolve => process.on("warning", ({ message }) => /will not notice/.test(message) && resolve())));
+            clearTimeout(alive);`);
+
+        assert.match(out, /will not notice if its fail-closed lock is broken/);
+    }),
+    ...inEachWay("does not delay an exit if that read hangs", async (way, t) =>
+    {
+        const front = await way.front(t);
+
+        front.denies = operation => operation === "GetItem" && new Promise(() => {});
+        const { out } = await way.run(`
+            await new ddblock.FailClosed({ ...table, dynamodb: connect("${front.endpoint}"), acquirePeriodMs: 1 }).withLock("a", async () =>
+            {
+                await support.sleep(5200);
+                console.log("exits at", Date.now());
+                process.exit();
+            });`);
+        const tookMs = Date.now() - Number(/exits at (\d+)/.exec(out)[1]);
+
+        assert(tookMs < 3500, `${tookMs} ms`); /* The read would last for almost five more seconds. */
+    })
 });

@@ -43,7 +43,8 @@ function warningsOf(way)
     return warnings.filter(text => text.includes(way.table.lockTable));
 }
 
-/* Under each fault, calls cleanUp(way, client, lock), which resolves to true if it has reported a failure. */
+/* Under each fault, calls cleanUp(way, client, begin), which resolves to true if it has reported a failure. It calls begin
+ * once it has the lock, to start the fault. */
 function testCleanUp(name, kind, cleanUp)
 {
     support.together(name, Object.assign({}, ...Object.entries({ ...PERMANENT, ...TEMPORARY }).map(([how, fault]) =>
@@ -51,11 +52,10 @@ function testCleanUp(name, kind, cleanUp)
         {
             const front = await failingFront(way, t, fault);
             const client = way[kind]({ dynamodb: front.dynamodb });
-            const lock = await client.acquireLock("a");
+            const begin = () => { front.failures = how in PERMANENT ? Infinity : 1; };
             const fails = how in PERMANENT || !way.hasLibrary;
 
-            front.failures = how in PERMANENT ? Infinity : 1;
-            assert.deepStrictEqual({ reported: await cleanUp(way, client, lock), held: await way.isHeld("a") },
+            assert.deepStrictEqual({ reported: await cleanUp(way, client, begin), held: await way.isHeld("a") },
                 { reported: fails, held: fails && how !== "a lost reply" });
             front.failures = 0;
         }))));
@@ -64,12 +64,26 @@ function testCleanUp(name, kind, cleanUp)
 for (const kind of ["failOpen", "failClosed"])
 {
     testCleanUp(`release() of a ${kind} lock rejects unless the lock is known to be free`, kind,
-        (way, client, lock) => lock.release().then(() => false, () => true));
+        (way, client, begin) => client.acquireLock("a").finally(begin).then(lock => lock.release().then(() => false, () => true)));
 }
 
-testCleanUp("close() warns of a fail-closed lock that may stay held", "failClosed", async (way, client) =>
+/** Closes the client during a withLock, whose work then ends.
+ * @param {any} client @param {() => void} begin */
+async function closeInBlock(client, begin)
 {
-    await client.close();
+    let closed;
+
+    await assert.rejects(client.withLock("a", () =>
+    {
+        begin();
+        closed = client.close();
+    }), { code: "LockLost" });
+    await closed;
+}
+
+testCleanUp("close() warns of a fail-closed lock that may stay held", "failClosed", async (way, client, begin) =>
+{
+    await closeInBlock(client, begin);
     await new Promise(setImmediate);
     return /'a' in \S+ could not be released .*ddblock break/.test(warningsOf(way).join());
 });
@@ -82,9 +96,7 @@ support.together("the same lock causes a warning each time that it stays held", 
     {
         const client = way.failClosed({ dynamodb: front.dynamodb });
 
-        await client.acquireLock("a");
-        front.failures = Infinity;
-        await client.close();
+        await closeInBlock(client, () => { front.failures = Infinity; });
         await way.remove("a");
         front.failures = 0;
         assert.strictEqual(warningsOf(way).length, count);

@@ -83,7 +83,7 @@ test("with and without the addon, a holder has the time of its acquisition if th
     });
     await expectNone();
     await readers[1].withLock(id, expectNone);
-    await new full.FailOpen({ ...config, owner: "ddblock-pause:me" }).withLock(id, expectNone);
+    await new full.FailOpen({ ...config, owner: "ddblock-pause:me", heartbeatPeriodMs: 0 }).withLock(id, expectNone);
 });
 
 test("a bigint names the same lock as with the addon", async () =>

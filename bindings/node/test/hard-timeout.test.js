@@ -91,7 +91,7 @@ testEachWay("the error for a busy fail-closed lock says if a later write without
         { code: "FailedToAcquireLock", message: MAY_STAY_HELD });
 });
 
-testEachWay("a signal's reason comes by the hard timeout, and the clean-up continues after close()", async (way, t) =>
+testEachWay("a signal's reason comes by the hard timeout, and close() waits for the clean-up", async (way, t) =>
 {
     const stop = new AbortController();
     const { endpoint, thaw } = await freezer(t, operation => operation !== "GetItem" && (stop.abort("stopped"), true));
@@ -103,8 +103,25 @@ testEachWay("a signal's reason comes by the hard timeout, and the clean-up conti
 
     thaw();
     await closed;
-    await support.eventually(async () => !await way.isHeld("a"));
+    assert(!await way.isHeld("a"));
 });
+
+for (const ending of ["", "await client.close(); process.exit();"])
+{
+    testEachWay(`a late reply leaves no fail-closed lock if the program ends with "${ending}"`, async (way, t) =>
+    {
+        let thawing;
+        /* The reply comes later than an exit would wait for it. */
+        const { endpoint, thaw } = await freezer(t, () => (thawing ??= support.sleep(3000).then(thaw), true));
+        const { out, code } = await way.run(`
+            const client = new ddblock.FailClosed({ ...table, dynamodb: connect("${endpoint}"), acquirePeriodMs: 10 });
+
+            console.log(await client.acquireLock("a", { hardTimeoutMs: 1000 }).catch(error => error.status));
+            ${ending}`);
+
+        assert.deepStrictEqual([code, /^UNAVAILABLE$/m.test(out), await way.isHeld("a")], [0, true, false], out);
+    });
+}
 
 testEachWay("a group does not wait for its releases, and names the fail-closed locks that may stay held", async (way, t) =>
 {
@@ -146,12 +163,14 @@ test("a store that is cleaning up is not closed on the event loop to make room f
 
     await assert.rejects(client.acquireLock("a", { hardTimeoutMs: 500 }), { status: "UNAVAILABLE" });
     const startMs = performance.now();
+    const closed = client.close();
 
-    await client.close();
+    await support.sleep(0);
     Array.from({ length: 8 }, () => new FailOpen({ ...config, dynamodb: support.place() }));
     const blockedMs = performance.now() - startMs;
 
     thaw();
+    await closed;
     assert(blockedMs < 4000, `${blockedMs} ms`);
     await support.eventually(async () => (await support.item("displaced", { id: "a" }))?.leaseDurationMs === 1);
 });

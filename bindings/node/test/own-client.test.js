@@ -227,7 +227,7 @@ test("an acquisition that is given up while its request is under way is given ba
 });
 
 test("a lease that is too long for a timer neither ends nor is taken over", () =>
-    open({ leaseDurationMs: 2 ** 32 }).withLock("long", () =>
+    open({ leaseDurationMs: 2 ** 32, heartbeatPeriodMs: 0 }).withLock("long", () =>
         assert.rejects(open().acquireLock("long", { signal: AbortSignal.timeout(1000) }), { name: "TimeoutError" })));
 
 test("ensure never promises more than is left", async () =>

@@ -14,7 +14,7 @@ const REFUSED = { code: "ConditionalCheckFailedException" };
 
 test.before(() => support.createTable("locks"));
 
-for (const [Kind, config] of [[FailOpen, { leaseDurationMs: 600000 }], [FailClosed, { acquirePeriodMs: 600000 }]])
+for (const [Kind, config] of [[FailOpen, { leaseDurationMs: 600000, heartbeatPeriodMs: 0 }], [FailClosed, { acquirePeriodMs: 600000 }]])
 {
     test(`${Kind.name}: each of 20 contenders gets the lock`, async () =>
     {

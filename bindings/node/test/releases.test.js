@@ -258,12 +258,10 @@ test("a wait whose last attempt is in doubt ends as busy, and warns", async () =
 /* Each of these releases locks without a call that could report the failure, and returns the ids that need a warning.
  * deny() makes the releases fail. */
 const IMPLICIT = {
-    async "close()"(way, client, deny)
+    async "withLock that close() has stopped"(way, client, deny)
     {
-        await client.acquireLocks(["a", "b"]);
-        deny();
-        await using(client, () => {});
-        return ["a", "b"];
+        await assert.rejects(client.withLock("a", () => { deny(); client.close(); }), { code: "LockLost" });
+        return ["a"];
     },
     async "withLock after an exception"(way, client, deny)
     {
@@ -298,13 +296,20 @@ for (const [name, play] of Object.entries(IMPLICIT))
     });
 }
 
-testEachWay("close() also warns of a lock that was broken, but not of a success or a fail-open lock", async (way, t) =>
+/** Holds a lock while the work runs, and then releases it without a call that could report a failure.
+ * @param {any} client @param {string} id @param {() => unknown} work */
+function failUnder(client, id, work)
+{
+    return assert.rejects(client.withLock(id, async () => Promise.reject(new Error("the work failed"), await work())), /the work failed/);
+}
+
+testEachWay("a lock that was broken also causes a warning, but a success or a fail-open lock does not", async (way, t) =>
 {
     const front = await way.front(t);
 
     await way.failOpen({ dynamodb: front.dynamodb }).acquireLock("open");
-    await way.failClosed().acquireLocks(["broken", "held"]);
-    await way.remove("broken");
+    await failUnder(way.failClosed(), "held", () => {});
+    await failUnder(way.failClosed(), "broken", () => way.remove("broken"));
     front.denies = always;
     await way.close();
     assert.deepStrictEqual(warnedOf(way), ["broken"]);
@@ -316,7 +321,6 @@ testEachWay("no warning suggests breaking a lock whose release has met the next 
     const client = way.failClosed({ dynamodb: front.dynamodb });
     let tries = 0;
 
-    await client.acquireLock("a");
     front.denies = async operation =>
     {
         if (deletes(operation) && ++tries === 2)
@@ -325,7 +329,7 @@ testEachWay("no warning suggests breaking a lock whose release has met the next 
         }
     };
     front.dropsReply = operation => deletes(operation) && tries === 1;
-    await client.close();
+    await failUnder(client, "a", () => {});
     const said = warnings.filter(text => text.includes(way.table.lockTable)).join();
 
     /* The errors of a wrapper do not show that its SDK has retried. */

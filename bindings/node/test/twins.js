@@ -88,9 +88,12 @@ class Way
         return client;
     }
 
+    /* Through a wrapper, withLock requires a heartbeat period. */
     failOpen(config)
     {
-        return this.#client(this.ddblock.FailOpen, { leaseDurationMs: LEASE_MS, ...config });
+        const period = this.connect === support.wrapper && { heartbeatPeriodMs: 0 };
+
+        return this.#client(this.ddblock.FailOpen, { leaseDurationMs: LEASE_MS, ...period, ...config });
     }
 
     /* The library's polls are otherwise seconds apart, since the lease is so long. */

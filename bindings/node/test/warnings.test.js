@@ -98,7 +98,6 @@ test("options in the wrong place, or for the other kind of lock, are named too",
         await client.acquireLock("a", AbortSignal.abort());
         await new Promise(resolve => client.acquireLock("b", resolve, { waitMs: 0 }));
         await client.acquireLock("c", { takeOverWaitMs: 1000 });
-        await client.close();
     });
 
     assert.match(warnings.join("\n"), /^.*this AbortSignal is ignored\n.*follows its callback.*\ntakeOverWaitMs is ignored.*$/);

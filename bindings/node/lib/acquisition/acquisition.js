@@ -20,6 +20,8 @@ const { TimeLimit } = require("./time-limit.js");
 
 class Acquisition
 {
+    /** @type {"program" | "block" | "group"} Who will release the lock. A group is an acquireLocks that has not returned. */
+    keeper = "program";
     /** @type {"waiting" | "held" | "lost" | "released"} States come in this order, but may be skipped. */
     #state = "waiting";
     #letGo = false;
@@ -31,6 +33,7 @@ class Acquisition
     #ended = false; /* false again while a failed release is being repeated */
     #isUnheard = false; /* no call of the program will report a failure of this release */
     #wasLost = false;
+    #wasStopped = false; /* see stopWork */
     #outcome;      /* after the end: an error if the release failed */
     #waiting = []; /* the callbacks that get #outcome at the end */
     #guid;
@@ -62,9 +65,15 @@ class Acquisition
         return this.#impl;
     }
 
+    get state()
+    {
+        return this.#state;
+    }
+
+    /* Whether the program may work under the lock. */
     get isHeld()
     {
-        return this.#state === "held";
+        return this.#state === "held" && !this.#wasStopped;
     }
 
     /* True once a release or cancellation was requested, so that RELEASED or NOT_ACQUIRED will follow. */
@@ -109,14 +118,16 @@ class Acquisition
     /** Calls back once the acquisition has succeeded or failed. The signal cancels the wait. The acquisition stays in the
      * client's set pending until it ends or its lock expires.
      * @param {Implementation} impl
-     * @param {{ isJob: boolean, signal?: AbortSignal, deadline?: Deadline, pending: Set<object> }} options
+     * @param {{ isJob: boolean, keeper: Acquisition["keeper"], signal?: AbortSignal, deadline?: Deadline, pending: Set<object> }} options
      * @param {Function} callback */
-    start(impl, { isJob, signal, deadline, pending }, callback)
+    start(impl, { isJob, keeper, signal, deadline, pending }, callback)
     {
         this.#pending = pending.add(this);
         this.#impl = impl;
         this.#isJob = isJob;
-        this.#call = new PendingCall(callback, { signal, deadline }, () => this.#giveUp({ isUnheard: true }), at => this.#missDeadline(at));
+        this.keeper = keeper;
+        this.#call = new PendingCall(callback, { signal, deadline }, () => this.#giveUp({ isUnheard: true }),
+            at => this.#failNow(impl.errorAtDeadline(at)));
         try
         {
             impl.start();
@@ -132,12 +143,10 @@ class Acquisition
         }
     }
 
-    /** Reports the failure now. The acquisition then ends like a cancelled one, and so releases a lock that comes too late.
-     * @param {Deadline} deadline */
-    #missDeadline(deadline)
+    /** Reports a failure now. The acquisition then ends like a cancelled one, and so releases a lock that comes too late.
+     * @param {import("../base/errors.js").StatusError} [error] */
+    #failNow(error)
     {
-        const error = this.impl.errorAtDeadline(deadline);
-
         if (error !== undefined)
         {
             const callback = this.#call.drop();
@@ -222,7 +231,12 @@ class Acquisition
 
     #acquired(token)
     {
-        if (!this.#letGo) /* If the wait was cancelled, #end reports that. */
+        if (!this.#letGo && this.impl.hasExpired)
+        {
+            this.impl.isUnused = true;
+            this.#failNow(lossOf(errorOf("LOST", "the lease ended before the program got the lock")));
+        }
+        else if (!this.#letGo) /* If the wait was cancelled, #end reports that. */
         {
             this.#hold();
             this.impl.isLossHeard = () => this.#lock.listenerCount("lost") > 0;
@@ -374,7 +388,7 @@ class Acquisition
 
     /* Calls back when the acquisition has ended. A failure waits for the event loop, so that a program that repeats the
      * call until it succeeds does not starve its timers. */
-    #whenEnded(callback)
+    whenEnded(callback)
     {
         const outcome = this.#outcome;
 
@@ -392,7 +406,7 @@ class Acquisition
      * unless the release may stop a commit. isUnheard means that the caller will not report a failure. */
     release(callback, { isDone = false, isUnheard = false } = {})
     {
-        this.#whenEnded(callback);
+        this.whenEnded(callback);
         if (isDone && this.#isJob && !this.#letGo)
         {
             this.#refusedMark = this.#commits.whyNotDone("releaseDone");
@@ -426,32 +440,20 @@ class Acquisition
         }
         this.#ended = this.#isUnheard = false;
         this.#pending?.add(this);
-        this.#whenEnded(callback);
+        this.whenEnded(callback);
         this.#watchRelease();
         /* The request can fail without any I/O, so a failure waits for the event loop here too. */
         this.impl.releaseAgain(this.guid).then(() => soon(() => this.#end(EVENT.RELEASED)),
             error => later(() => this.#end(EVENT.RELEASED, error)));
     }
 
-    /* Like release, for a client that is being closed. It also fires the lock's signal, to stop work that is still
-     * running. */
-    close(callback)
+    /* Reports the lock as lost, because its client is being closed. It stays held until it is released or expires. */
+    stopWork()
     {
         if (this.#state === "held")
         {
+            this.#wasStopped = true;
             this.#signalLoss(errorOf("LOST", "the client was closed"));
-        }
-        try
-        {
-            this.release(callback, { isUnheard: true });
-        }
-        catch (error)
-        {
-            if (error !== this.#outcome)
-            {
-                throw error;
-            }
-            this.#whenEnded(callback); /* The program's own client has thrown, which counts as a failed release. */
         }
     }
 
@@ -464,11 +466,11 @@ class Acquisition
 
     async ensure(ms)
     {
-        if (this.#state === "held")
+        if (this.isHeld)
         {
             await this.impl.ensure(ms).catch(error => { throw this.#named(error); });
         }
-        if (this.#state !== "held") /* The lock may also have been lost during the wait. */
+        if (!this.isHeld) /* The lock may also have been lost during the wait. */
         {
             throw this.#named(errorOf("LOST", "the lock is not held"));
         }

@@ -10,7 +10,9 @@
  * @property {(deadline: import("./deadline.js").Deadline) => import("../base/errors.js").StatusError | undefined} errorAtDeadline
  * Says why the acquisition has no result yet, or returns undefined if the library is about to report one.
  * @property {(isDone: boolean) => void} release Releases the lock, or cancels the wait.
- * @property {boolean} isUnused Whether the program never got the lock. acquireLocks sets it if a later lock fails.
+ * @property {() => void} stopHeartbeats Lets the lock of a block expire, and its process end. It can still be released.
+ * @property {boolean} isUnused Whether the program never got the lock, because it came too late or a later lock of
+ * acquireLocks has failed.
  * @property {boolean} canReleaseAgain Whether a failed release can be repeated.
  * @property {(guid: Buffer) => Promise<void>} releaseAgain Repeats it, given the guid at the first attempt, and tells no
  * event. It succeeds if the lock is gone or has another holder.
@@ -22,6 +24,7 @@
  * @property {(result: number, exitStatus: number) => void} setResult
  * @property {() => void} touch
  * @property {number} remainingMs
+ * @property {boolean} hasExpired Whether the lease has ended. Faked time does not count with a mock.
  * @property {number} slot
  * @property {number[] | undefined} slotTokens Only a writer has them.
  * @property {Buffer | undefined} guid

@@ -1,4 +1,4 @@
-/* release-warnings.js - warns of a failed release of a fail-closed lock if no call reports it, since such a lock never
+/* release-warnings.js - warns of a fail-closed lock that stays held if no call reports that, since such a lock never
  * expires. */
 "use strict";
 
@@ -55,6 +55,12 @@ function warnOfFailedRelease(acquisition, error)
     }
 }
 
+/** @param {Acquisition} acquisition @param {string} until */
+function warnOfLeftLock(acquisition, until)
+{
+    warn(`the client is closed, but ${nameOf(acquisition)} stays held until ${until}. ${ADVICE}`);
+}
+
 function warnOfUnconfirmed()
 {
     isExiting = true;
@@ -92,4 +98,4 @@ function endRelease(acquisition)
     releasing.delete(acquisition);
 }
 
-module.exports = { beginRelease, endRelease, mayLeaveHeld, warnOfFailedRelease, watchExit };
+module.exports = { beginRelease, endRelease, mayLeaveHeld, warnOfFailedRelease, warnOfLeftLock, watchExit };

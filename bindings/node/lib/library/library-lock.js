@@ -12,7 +12,8 @@ const { inTurn } = require("./in-turn.js");
 const { loadAddon } = require("../native.js");
 const requests = require("../formats/requests.js");
 
-/* The library has no event for a table that does not answer, so a waiter checks for that at this interval. */
+/* The library has no event for a table that does not answer a waiter, or that denies a fail-closed holder its reads. So
+ * we check for those at this interval. */
 const UNANSWERED_CHECK_MS = 1000;
 
 /* The library has no status for a lock that it may have left held, so we recognise its message. */
@@ -62,7 +63,7 @@ class LibraryLock
     #wasAcquired = false; /* the library may have the lock before it has told us */
     #unansweredCheck;
 
-    /* options are those of acquireLock without the signal, plus next (see State.acquire in client.js). */
+    /* options are those of acquireLock without the signal, plus next and wantsHeartbeats (see State.acquire in client.js). */
     constructor(library, config, options, deadline, tell)
     {
         this.#library = library;
@@ -83,6 +84,14 @@ class LibraryLock
         {
             this.#handle.connection?.sightings.add(this.#handle.store, idOf(this.config), this.#options);
             this.#warnIfLeftHeld(status, message, value);
+            if (this.#deadline !== undefined)
+            {
+                this.#library.cleanUp.watch(this.#handle.store);
+            }
+        }
+        if (event === EVENT.ACQUIRED && this.#options.wantsHeartbeats && failsClosed(this.config))
+        {
+            this.#unansweredCheck = setInterval(() => this.#warnIfReadDenied(), UNANSWERED_CHECK_MS).unref();
         }
         if (event === EVENT.NOT_ACQUIRED || event === EVENT.RELEASED)
         {
@@ -184,6 +193,22 @@ class LibraryLock
         }
     }
 
+    #warnIfReadDenied()
+    {
+        const cause = loadAddon().unanswered(this);
+
+        if (cause !== undefined)
+        {
+            warnOnce(cause);
+        }
+    }
+
+    stopHeartbeats()
+    {
+        clearInterval(this.#unansweredCheck);
+        loadAddon().stopHeartbeats(this);
+    }
+
     release(isDone)
     {
         this.#isLetGo = true;
@@ -261,16 +286,18 @@ class LibraryLock
         return loadAddon().remainingMs(this);
     }
 
+    /** @returns {boolean} */
+    get hasExpired()
+    {
+        return this.remainingMs === 0;
+    }
+
     async ensure(ms)
     {
         /** @type {[Status, string]} */
         const [status, message] = await this.#handle.use(() => loadAddon().ensure(this, ms));
-        const deniedRead = loadAddon().unanswered(this);
 
-        if (deniedRead !== undefined)
-        {
-            warnOnce(deniedRead);
-        }
+        this.#warnIfReadDenied();
         if (status !== "OK")
         {
             throw errorOf(status, message, status === "NOT_ACQUIRED" ? "HeartbeatWithheld" : undefined);

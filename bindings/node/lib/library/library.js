@@ -4,6 +4,7 @@
 const { promisify } = require("util");
 
 const { errorOf, thrownError, warnOnce } = require("../base/errors.js");
+const { CleanUp } = require("./clean-up.js");
 const { loadAddon } = require("../native.js");
 const { ClientHandle } = require("../pool/client-handle.js");
 const { connectionFor } = require("../pool/connection.js");
@@ -19,6 +20,7 @@ const UNREACHABLE = /cannot reach|no reply from/;
 class Library
 {
     hasWarned = false; /* the program was warned that the table does not answer */
+    cleanUp = new CleanUp();
     #config;
     #options;
     #place; /* region, endpoint and credentials; undefined for a lock file or memory */
@@ -176,11 +178,12 @@ class Library
         return this.#handle === undefined ? "" : loadAddon().metrics(this.#handle.store);
     }
 
-    /* Call this only when no lock is held or waited for. */
-    close()
+    /* A lock that is still held keeps the addon's client open. */
+    async close()
     {
         this.#closed = true;
         this.#handle?.suspend();
+        await this.cleanUp.ended;
     }
 }
 

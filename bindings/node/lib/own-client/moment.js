@@ -8,12 +8,20 @@ class Moment
 {
     #ms = performance.now();
     #unixMs = unixNow();
+    #uptime = process.uptime();
 
     /** The time since then, by the clock that has advanced further. While a test fakes the date, only its timers count.
      * @returns {number} */
     get ageMs()
     {
         return Math.max(performance.now() - this.#ms, Date.now === unixNow ? unixNow() - this.#unixMs : 0);
+    }
+
+    /** The time since then, by a clock that fake timers leave alone.
+     * @returns {number} */
+    get realAgeMs()
+    {
+        return (process.uptime() - this.#uptime) * 1000;
     }
 }
 

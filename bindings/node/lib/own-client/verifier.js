@@ -14,6 +14,9 @@ const { read } = require("./poll.js");
 
 const REPLY_MS_MAX = 5000;
 
+/* This is VERIFY_PERIOD_MS of the C library. */
+const VERIFY_PERIOD_MS = 5000;
+
 /* The delay after a failed read doubles from the first of these to the second. */
 const BACKOFF_MS_FIRST = 10000;
 const BACKOFF_MS_MAX = 60000;
@@ -42,6 +45,8 @@ class Verifier
     #lose;
     #resumeMs = -Infinity; /* no read is sent before this time, on the clock of performance.now() */
     #backoffMs = 0;
+    /** @type {NodeJS.Timeout | undefined} */
+    #nextRead;
     /** @type {Set<() => void>} ends each read that is under way, without its reply */
     #cancels = new Set();
 
@@ -62,10 +67,20 @@ class Verifier
         }
     }
 
+    /* Reads the lock periodically until stop() is called. The timer does not keep the process alive. */
+    watch()
+    {
+        if (this.#resumeMs < Infinity)
+        {
+            this.#nextRead = setTimeout(() => this.verify().then(() => this.watch()), VERIFY_PERIOD_MS).unref();
+        }
+    }
+
     /* Ends the reads, also those that are under way, which would otherwise keep the process alive. */
     stop()
     {
         this.#resumeMs = Infinity;
+        clearTimeout(this.#nextRead);
         this.#cancels.forEach(cancel => cancel());
     }
 

@@ -18,6 +18,7 @@ const OWN_WRITES_MS_MAX = 5000;
  * @property {number} [waitMs]
  * @property {number} [takeOverWaitMs]
  * @property {Deadline} [deadline]
+ * @property {boolean} [isBlock] Whether the lock is that of withLock.
  * @property {import("./sightings.js").Sightings} sightings */
 
 /** Returns the waits of an acquisition. With a deadline, both end shortly before it, and by default last until then.
