@@ -57,7 +57,8 @@ def _wait_for_blocks(
     if not has_thread:
         releasing.run_here()
     run(connection.until(releasing.futex, lambda: releasing.is_done, end - now()))
-    if releasing.is_done:
+    # If the last block has ended meanwhile, the connection's closing cancels this call.
+    if releasing.is_done and not connection.closing:
         releasing.result()
     for handle in blocks:
         if handle.block_thread is not threading.current_thread():  # That one cannot end meanwhile.

@@ -142,6 +142,20 @@ def test_a_block_that_never_ends_loses_its_lock(options: dict[str, Any]) -> None
         assert store.show("a").token == successor.token
 
 
+@pytest.mark.usefixtures("long_grace")
+def test_close_succeeds_if_a_block_ends_before_the_other_locks_are_released(
+    memory: Store, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with ThreadPoolExecutor() as pool:
+        with lost_at_end(memory.lock("a")) as held:
+            started = threading.Event()  # The thread that would release them never gets to run.
+            monkeypatch.setattr("ddblock._threads.Call.start", lambda _: started.set())
+            closing = pool.submit(memory.close)
+            assert started.wait(PATIENCE)
+        closing.result(PATIENCE)
+    assert held._handle.connection.worker.call.is_done
+
+
 def test_a_run_is_not_done_and_its_end_closes_the_store(locks: Store, others: Store) -> None:
     with lost_at_end(locks.lock("a", once_per=3600)) as held:
         locks.close()
@@ -191,6 +205,16 @@ def test_no_block_begins_after_the_close(memory: Store) -> None:
     memory.close()
     with pytest.raises(ddblock.LockLost, match="closed"), held:
         pytest.fail("the block has run without its lock")
+
+
+def test_a_group_notices_the_close_after_releasing_its_first_lock(memory: Store) -> None:
+    group = memory.lock_all(["a", "b"]).acquire()
+    group["a"].release()
+    with lost_at_end(memory.lock_all(["c", "d"])) as running:
+        running["c"].release()
+        memory.close()
+    with pytest.raises(ddblock.LockLost, match="closed"), group:
+        pytest.fail("the block has run without its locks")
 
 
 @pytest.mark.parametrize("ends_first", [False, True])
