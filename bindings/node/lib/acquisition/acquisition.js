@@ -308,10 +308,7 @@ class Acquisition
         this.#state = "released";
         this.#ended = true;
         this.#lossSignal.stopTimer();
-        if (this.#forgetTimer !== undefined) /* See Ticker.stop for why it must not be undefined. */
-        {
-            clearRealTimeout(this.#forgetTimer);
-        }
+        clearRealTimeout(this.#forgetTimer);
         this.#forget();
         endRelease(this);
         if (event === EVENT.RELEASED)

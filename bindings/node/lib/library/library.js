@@ -8,7 +8,7 @@ const { CleanUp } = require("./clean-up.js");
 const { loadAddon } = require("../native.js");
 const { ClientHandle } = require("../pool/client-handle.js");
 const { connectionFor } = require("../pool/connection.js");
-const { fakesItemMethods, isMock, placeOf, warnIfBypassed } = require("../sdk/place.js");
+const { placeOf, warnIfBypassed } = require("../sdk/place.js");
 const { optionsWithCredentials } = require("../store.js");
 
 /* The library has one status for many failures, so these kinds are recognised by their messages. */
@@ -109,24 +109,12 @@ class Library
         return thrownError({ code, message: this.explain(message) });
     }
 
-    /* Every call checks this, because a module often makes its client before a test mocks it. It is no error, because
-     * a spy, or a wrapper of a real client, looks like a mock. */
+    /* A release goes through the library even if a test has mocked the SDK client since the acquisition. */
     warnIfMocked()
     {
-        if (this.#place === undefined)
+        if (this.#place !== undefined)
         {
-            return;
-        }
-        warnIfBypassed(this.#config.dynamodb);
-        if (isMock(this.#config.dynamodb.send))
-        {
-            warnOnce("the SDK client's send is mocked, but ddblock does not call it, so the locks still reach the " +
-                "table. In tests, use memoryStore(); see docs/testing.md");
-        }
-        else if (fakesItemMethods(this.#config.dynamodb))
-        {
-            warnOnce("ddblock does not call getItem, putItem or deleteItem of \"dynamodb\", so the locks reach a real " +
-                "table. Pass the SDK client itself, or in tests use memoryStore(); see docs/testing.md");
+            warnIfBypassed(this.#config.dynamodb, true);
         }
     }
 
@@ -134,7 +122,6 @@ class Library
      * program may call service.setEndpoint at any time. Locks that were acquired earlier keep the old one. */
     currentHandle()
     {
-        this.warnIfMocked();
         if (this.#opening === undefined && this.#place !== undefined)
         {
             const place = placeOf(this.#config.dynamodb);

@@ -141,8 +141,8 @@ function refuseIfBypassed(dynamodb, hasLibrary)
 }
 
 /** Call this before a later request of a lock. A refusal would leave the lock in the table.
- * @type {(dynamodb: any, hasLibrary?: boolean) => void} */
-function warnIfBypassed(dynamodb, hasLibrary = false)
+ * @type {(dynamodb: any, hasLibrary: boolean) => void} */
+function warnIfBypassed(dynamodb, hasLibrary)
 {
     const name = bypassedMethod(dynamodb, hasLibrary);
 
