@@ -14,9 +14,10 @@ from typing import cast
 from ._connection import CLOSE_TIMEOUT, Connection
 from ._futex import now
 from ._handle import ENDED, Handle
+from ._loops import is_in_hub
 from ._native import lib
 from ._threads import Call
-from ._waiting import run
+from ._waiting import run, run_anywhere
 
 _GRACE = 3.0
 """How many seconds a block has to end, before its heartbeats stop and close() returns."""
@@ -56,12 +57,13 @@ def _wait_for_blocks(
         has_thread = not connection.closing and connection.start(releasing)
     if not has_thread:
         releasing.run_here()
-    run(connection.until(releasing.futex, lambda: releasing.is_done, end - now()))
+    run_anywhere(connection.until(releasing.futex, lambda: releasing.is_done, end - now()))
     # If the last block has ended meanwhile, the connection's closing cancels this call.
     if releasing.is_done and not connection.closing:
         releasing.result()
     for handle in blocks:
-        if handle.block_thread is not threading.current_thread():  # That one cannot end meanwhile.
+        # A block cannot end while the caller occupies its thread.
+        if not is_in_hub() and handle.block_thread is not threading.current_thread():
             run(handle.until_block_ends(end - now()))
 
 
@@ -85,4 +87,4 @@ def _warn_of_fail_closed(connection: Connection, blocks: Sequence[Handle]) -> No
                 f"{handle.name!r}: the store was closed, but {connection.owner!r} holds this "
                 "fail-closed lock until its block ends"
             )
-    run(connection.awaiting_log())
+    run_anywhere(connection.awaiting_log())

@@ -165,6 +165,8 @@ class Asyncio(Loop):
 class Hub(Loop):
     """The event loop of gevent or eventlet. Both libraries call their loop a hub."""
 
+    greenlet: object  # the one that runs the loop
+
     def sleep(self, futex: Futex, seen: int, seconds: float) -> None:
         raise NotImplementedError
 
@@ -175,7 +177,8 @@ class Hub(Loop):
 class _Gevent(Hub):
     def __init__(self) -> None:
         self._gevent = sys.modules["gevent"]
-        self.loop = self._gevent.get_hub().loop
+        self.greenlet = hub = self._gevent.get_hub()
+        self.loop = hub.loop
 
     def watch(self, fd: int, readable: Function) -> Function:
         # 1 means READ. With ref=False, gevent.wait() does not wait for this watcher.
@@ -197,6 +200,7 @@ class _Eventlet(Hub):
     def __init__(self) -> None:
         self._eventlet = sys.modules["eventlet"]
         self.loop = self._eventlet.hubs.get_hub()
+        self.greenlet = self.loop.greenlet
 
     def watch(self, fd: int, readable: Function) -> Function:
         hub = self.loop
@@ -224,6 +228,16 @@ def current_hub() -> Hub | None:
         with suppress(OSError, SystemError):
             return kind()
     return None
+
+
+def is_in_hub() -> bool:
+    """Whether the caller runs in the hub's own greenlet, which cannot yield to the others.
+
+    See switch_out() in gevent/_greenlet_primitives.py. A signal handler runs there if all other
+    greenlets are waiting.
+    """
+    hub = current_hub()
+    return hub is not None and hub.greenlet is sys.modules["greenlet"].getcurrent()
 
 
 def hub_class() -> type[Hub] | None:

@@ -48,6 +48,28 @@ def green(request: pytest.FixtureRequest, python: Callable[..., Program]) -> Gre
     return lambda source: python(prelude + rest + textwrap.dedent(source), first)
 
 
+def test_a_signal_handler_may_release_and_close(green: Green, table: str) -> None:
+    """All greenlets are waiting, so the handler runs in the hub."""
+    output = green(f"""
+        import contextlib, signal
+        locks = ddblock.dynamodb({table!r}, lease=600)
+
+        def after_signal(handler, held):
+            signal.signal(signal.SIGALRM, lambda *_: handler())
+            signal.setitimer(signal.ITIMER_REAL, 0.1)
+            held.wait_lost()
+
+        held = locks.lock("released").acquire()
+        after_signal(held.release, held)
+        after_signal(locks.close, locks.lock("closed").acquire())
+        locks.lock("other").acquire()
+        with contextlib.suppress(ddblock.LockLost), locks.lock("block") as held:
+            after_signal(locks.close, held)
+            print([info.name for info in locks.list() if info.held])
+    """).ends_quietly()
+    assert output == "['block']\n"
+
+
 def test_greenlets_and_threads_take_turns(green: Green, opening: str) -> None:
     output = green(f"""
         locks, trace = {opening}, []
