@@ -36,6 +36,18 @@ static ddblock_status show(ddblock_store *store, int64_t timeout_ms)
     return ddblock_show_within(store, &id, timeout_ms, &info, NULL);
 }
 
+static ddblock_status list_one(ddblock_store *store)
+{
+    const ddblock_list_entry *entry = NULL;
+    ddblock_list *list = NULL;
+    ddblock_status status;
+
+    assert_int_equal(ddblock_list_open(store, NULL, &list, NULL), DDBLOCK_OK);
+    status = ddblock_list_next(list, &entry, NULL);
+    ddblock_list_close(list);
+    return status;
+}
+
 TEST_ON_MAIN_EMULATOR(a_table_that_hangs_is_named_and_is_read_again_later)
 {
     struct table table;
@@ -49,6 +61,21 @@ TEST_ON_MAIN_EMULATOR(a_table_that_hangs_is_named_and_is_read_again_later)
     expect_timeout(table.proxied, "no reply from");
     fault_proxy_tell(&table.proxy, "clear");
     assert_int_equal(show(table.proxied, PATIENCE_MS), DDBLOCK_OK);
+    table_close(&table);
+}
+
+/* The store's retry quota would be used up after 35 failures. */
+TEST_ON_MAIN_EMULATOR(short_timeouts_leave_other_calls_their_retries)
+{
+    struct table table;
+
+    table_open(&table, *state);
+    fault_proxy_tell(&table.proxy, "on GetItem 1+ stall");
+    for (int i = 0; i < 40; i++) {
+        assert_int_equal(show(table.proxied, 20), DDBLOCK_UNAVAILABLE);
+    }
+    fault_proxy_tell(&table.proxy, "on Scan 1 refuse 500");
+    assert_int_equal(list_one(table.proxied), DDBLOCK_OK);
     table_close(&table);
 }
 
@@ -90,18 +117,22 @@ TEST_ON_MAIN_EMULATOR(connections_that_are_all_in_use_are_named)
     struct table table;
     ddblock_dynamodb_options options;
     ddblock_store *store = NULL;
-    pthread_t thread;
+    pthread_t threads[2]; /* one has the connection, and the other is first in the queue */
 
     table_open(&table, *state);
     options = emulator_options(table.name, table.proxy.endpoint);
     options.max_connections = 1;
     assert_int_equal(ddblock_store_open_dynamodb(&options, &store, NULL), DDBLOCK_OK);
     fault_proxy_tell(&table.proxy, "on GetItem 1 stall");
-    assert_int_equal(pthread_create(&thread, NULL, show_patiently, store), 0);
+    for (int i = 0; i < 2; i++) {
+        assert_int_equal(pthread_create(&threads[i], NULL, show_patiently, store), 0);
+    }
     assert_int_equal(fault_proxy_await(&table.proxy, "faults", 1), 1);
     expect_timeout(store, "it is busy with 1 requests");
-    table_close(&table); /* this ends the proxy, and so the patient call */
-    assert_int_equal(pthread_join(thread, NULL), 0);
+    table_close(&table); /* this ends the proxy, and so the patient calls */
+    for (int i = 0; i < 2; i++) {
+        assert_int_equal(pthread_join(threads[i], NULL), 0);
+    }
     ddblock_store_close(store);
 }
 
