@@ -58,7 +58,7 @@ async function work(): Promise<void>
     const [first] = await open.acquireLocks(["a", { id: "b" }],
         { waitMs: 1000, limit: 2, exclusive: true, fair: false });
     await first?.release();
-    const { held, owner, data, writtenUnixMs } = await closed.showLock({ id: 1n, sort: "b" });
+    const { held, owner, data, writtenUnixMs } = await closed.showLock({ id: 1n, sort: "b" }, { timeoutMs: 500 });
     console.log(held, owner.length, data?.length, new Date(writtenUnixMs ?? 0));
     await using scoped = await open.acquireLock("a");
     await using several = await open.acquireLocks(["b", "c"], { hardTimeoutMs: 1000 });
@@ -68,7 +68,7 @@ async function work(): Promise<void>
     // @ts-expect-error: the result is that of the work
     const text: string = await open.withLock("d", () => token);
     const local = new FailOpen({ store: fileStore("locks"), leaseDurationMs: 1e4 });
-    for (const info of await local.listLocks({ prefix: "a" }))
+    for (const info of await local.listLocks({ prefix: "a", timeoutMs: 500 }))
     {
         await local.breakLock(info.id, info);
     }
