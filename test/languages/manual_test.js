@@ -83,11 +83,6 @@ scenario("the default heartbeat", { stores: ["table"] }, async (stage, language)
     const holder = await stage.holder(language, { lease: 6000, heartbeat: undefined });
     const { written_unix_ms: acquired } = await stage.show();
 
-    if (defaultOf("heartbeat", language) === "none")
-    {
-        await holder.lost();
-        return;
-    }
     assert.equal(defaultOf("heartbeat", language), "a third of the lease");
     await stage.until(lock => lock.written_unix_ms > acquired);
     await holder.finish();

@@ -12,6 +12,10 @@ const { FailClosed, FailOpen, fileStore, memoryStore } = require(process.env.DDB
 const { seed: mainSeed, place, silent, directory } = JSON.parse(process.env.STRESS);
 const seed = isMainThread ? mainSeed : workerData;
 
+/* A fail-closed lock may outlast its client. Any other warning fails the test. */
+process.removeAllListeners("warning");
+process.on("warning", warning => /^the client is closed, but/.test(warning.message) || console.error(warning));
+
 let state = Math.imul(seed, 0x9e3779b9);
 
 /* 0 … bound - 1, from the high bits of a linear congruential generator. */
@@ -76,6 +80,7 @@ const ACTIONS = [
     open, open, acquire, acquire, acquire, acquire,
     () => take(locks)?.release(),
     () => take(locks)?.release(),
+    () => pick(clients)?.withLock(name(), { signal: AbortSignal.timeout(random(300)) }, () => pause(random(600))),
     () => pick(locks)?.ensure(390),
     () => pick(locks)?.setData("data"),
     () => pick(clients)?.showLock(name()),
