@@ -23,6 +23,7 @@ const STATES = {
     "written by this request": { ...OURS, guid: NEW_GUID },
     "written by this request, and released": { ...OURS, guid: NEW_GUID, leaseDurationMs: 1 },
     "written by this request, and given back": { ...OURS, guid: NEW_GUID, leaseDurationMs: 2 },
+    "written by a later attempt of this call": { ...OURS, guid: NEW_GUID, fencingToken: 6 },
     "another token under our guid": { ...OURS, fencingToken: 9 },
     "the next holder's": { ...OURS, owner: "them", guid: OTHER_GUID, fencingToken: 6 },
     "the next holder's, of our name": { ...OURS, guid: OTHER_GUID, fencingToken: 6 },

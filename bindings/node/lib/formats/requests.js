@@ -121,16 +121,19 @@ function renewUnlessReleased(lock, guid, newGuid)
 }
 
 /* Extends the condition of an acquisition or a heartbeat, so that it also succeeds if it has been applied already and the
- * lock is still held. A release keeps the guid, so a fail-open lock is held only if its lease is longer than a free one's. */
+ * lock is still held. A release keeps the guid, so a fail-open lock is held only if its lease is longer than a free one's.
+ * All attempts of one call write the same guid, so only the token keeps a delayed attempt from replacing a later one. */
 function repeatable(put)
 {
-    const { guid, leaseDurationMs } = put.Item;
+    const { guid, fencingToken, leaseDurationMs } = put.Item;
     const hasLease = leaseDurationMs !== undefined;
+    const isOwn = hasLease ? "guid = :own and fencingToken = :ownToken and leaseDurationMs > :free" : "guid = :own";
+    const values = hasLease ? { ":ownToken": fencingToken, ":free": GIVEN_BACK_LEASE_MS } : {};
 
     return leaseDurationMs <= GIVEN_BACK_LEASE_MS ? put : {
         ...put,
-        ConditionExpression: `${put.ConditionExpression} or (guid = :own${hasLease ? " and leaseDurationMs > :free" : ""})`,
-        ExpressionAttributeValues: { ...put.ExpressionAttributeValues, ":own": guid, ...hasLease && { ":free": GIVEN_BACK_LEASE_MS } }
+        ConditionExpression: `${put.ConditionExpression} or (${isOwn})`,
+        ExpressionAttributeValues: { ...put.ExpressionAttributeValues, ":own": guid, ...values }
     };
 }
 
