@@ -6,10 +6,10 @@
 /* A tenth of the hard timeout is reserved for the last reply, but no more than this. */
 enum { LAST_REPLY_MS_MAX = 250 };
 
-/* The pause for other processes leaves a quarter of the hard timeout, or time for this many writes
- * like the last one if that is more. A healthy store needs no more than AFTER_PAUSE_MS_MAX, even to
- * connect. */
-enum { AFTER_PAUSE_WRITES = 4, AFTER_PAUSE_MS_MAX = 500 };
+/* The pause for other processes leaves a quarter of the hard timeout, or AFTER_PAUSE_FACTOR times
+ * as long as the call's writes will take if that is more. A healthy store needs no more than
+ * AFTER_PAUSE_MS_MAX, even to connect. */
+enum { AFTER_PAUSE_FACTOR = 4, AFTER_PAUSE_MS_MAX = 500 };
 
 static struct instant before(struct instant instant, struct duration duration)
 {
@@ -42,9 +42,9 @@ struct instant hard_timeout_pause_end(const struct step *step)
     struct instant end = step->machine->params.hard_timeout.end;
     struct duration quarter =
         duration_scale(instant_until(step->machine->acquire.began, end), 1, 4);
-    struct duration write = step->event->last_write_took;
+    struct duration expected = step->event->writes_take;
     struct duration writes =
-        write.ns > 0 ? duration_scale(write, AFTER_PAUSE_WRITES, 1) : DURATION_FOREVER;
+        expected.ns > 0 ? duration_scale(expected, AFTER_PAUSE_FACTOR, 1) : DURATION_FOREVER;
     struct duration most = duration_from_ms(AFTER_PAUSE_MS_MAX);
 
     return before(end, duration_min(duration_max(quarter, writes), most));

@@ -193,16 +193,20 @@ static void take_a_long_turn(void)
 }
 
 /* Returns for how long a call pauses after a long turn whose acquiring write took write_ms. */
-static int64_t pause_ms_after(int64_t write_ms, int64_t hard_timeout_ms)
+static int64_t pause_ms_with(int64_t write_ms, ddblock_acquire_options options)
 {
-    ddblock_lock *lock = call();
+    ddblock_lock *lock = call_with(options);
 
     pass(write_ms, stalls);
     answers();
     pass(30000, answers);
     assert_int_equal(release(f, lock), DDBLOCK_OK);
-    lock = call_with(within(hard_timeout_ms, DDBLOCK_AUTO));
-    return expect_result(lock, answers, DDBLOCK_OK, NULL);
+    return expect_result(call_with(options), answers, DDBLOCK_OK, NULL);
+}
+
+static int64_t pause_ms_after(int64_t write_ms, int64_t hard_timeout_ms)
+{
+    return pause_ms_with(write_ms, within(hard_timeout_ms, DDBLOCK_AUTO));
 }
 
 CASE(the_pause_for_others_takes_three_quarters_of_a_short_wait)
@@ -213,6 +217,24 @@ CASE(the_pause_for_others_takes_three_quarters_of_a_short_wait)
 CASE(the_pause_for_others_leaves_time_for_four_slow_writes)
 {
     assert_int_equal(pause_ms_after(40, 400), 400 - 4 * 40);
+}
+
+CASE(the_pause_for_others_leaves_time_for_the_locks_that_follow)
+{
+    const ddblock_id next[] = {ddblock_id_string("second"), ddblock_id_string("third")};
+    ddblock_acquire_options options = within(400, DDBLOCK_AUTO);
+
+    options.next = next;
+    options.next_count = ARRAY_SIZE(next);
+    assert_int_equal(pause_ms_with(20, options), 400 - 4 * 3 * 20);
+}
+
+CASE(the_pause_for_others_leaves_time_for_a_round_of_the_slots)
+{
+    ddblock_acquire_options options = within(400, DDBLOCK_AUTO);
+
+    options.limit = 8;
+    assert_int_equal(pause_ms_with(10, options), 400 - 4 * 8 * 10);
 }
 
 CASE(the_pause_for_others_need_not_leave_more_than_half_a_second)

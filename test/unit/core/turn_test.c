@@ -84,7 +84,7 @@ static void step(struct contest *contest, struct contender *own, enum event_kind
         .random = chance(contest),
         .touched = {INT64_MIN},
         .fresh = &fresh,
-        .last_write_took = own->turn.write_took,
+        .writes_take = own->turn.write_took,
         .outcome = kind == EVENT_REPLY ? &own->outcome : NULL,
     };
     uint32_t bits = chance(contest);
