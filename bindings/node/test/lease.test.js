@@ -71,6 +71,24 @@ support.together("heartbeats", {
 
         await assert.rejects(client.withLock("a", assert.fail), { status: "INVALID", message: /withLock needs heartbeatPeriodMs/ });
     },
+    ...withSdk("withLock needs a period if a method of the SDK client is replaced", async way =>
+    {
+        const dynamodb = Object.assign(new (support.sdk2().DynamoDB)(support.place(support.ENDPOINT)), { putItem: assert.fail });
+
+        await assert.rejects(way.failOpen({ dynamodb }).withLock("a", assert.fail), { status: "INVALID", message: /needs heartbeatPeriodMs/ });
+    }),
+    ...withSdk("a very long lease does not overflow their timer", async way =>
+    {
+        const client = way.failOpen({ leaseDurationMs: way.hasLibrary ? 2 ** 31 - 1 : Number.MAX_SAFE_INTEGER });
+
+        await client.withLock("a", async lock =>
+        {
+            const guid = lock._guid;
+
+            await support.sleep(300);
+            assert.deepStrictEqual(lock._guid, guid);
+        });
+    }),
     ...Object.assign({}, ...Object.entries(FAULTS).flatMap(([what, fault]) => [
         withSdk(`withLock keeps its lock if one ${what}`, async (way, t) =>
         {

@@ -38,8 +38,8 @@ function testTraced(title, ways, trace)
 
     for (const [way, { FailOpen, commit }] of Object.entries(ways))
     {
-        const commitWith = (front, dynamodb, name) =>
-            new FailOpen({ ...front.config, dynamodb }).withLock("a", lock => commit(lock, add(name), PATIENT));
+        const commitWith = (front, dynamodb, name, config) =>
+            new FailOpen({ ...front.config, dynamodb, ...config }).withLock("a", lock => commit(lock, add(name), PATIENT));
 
         testWithFront(`${title}, ${way} the addon: a client commits, and no warning calls it a mock`, async (front, t) =>
         {
@@ -54,7 +54,8 @@ function testTraced(title, ways, trace)
         testWithFront(`${title}, ${way} the addon: mocks above and below the wrapper are refused`, async (front, t) =>
         {
             const prototype = Object.getPrototypeOf(connect(front).service);
-            const refused = (dynamodb, name) => assert.rejects(commitWith(front, dynamodb, name), { message: /mocked/ }, name);
+            const refused = (dynamodb, name) =>
+                assert.rejects(commitWith(front, dynamodb, name, { heartbeatPeriodMs: 0 }), { message: /mocked/ }, name);
 
             for (const [name, mock] of Object.entries(MOCKS))
             {

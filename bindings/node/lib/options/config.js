@@ -214,7 +214,8 @@ function clientOptions(config, failsClosed)
     {
         const acquirePeriodMs = Math.min(Math.max(1, config.acquirePeriodMs), ACQUIRE_PERIOD_MS_MAX);
 
-        return { ...given, kind: FAIL_CLOSED, acquirePeriodMs, heartbeatPeriodMs: 0 }; /* See verify.js. */
+        /* Only withLock asks for the periodic reads, because programs for the npm package keep such locks for ever. */
+        return { ...given, kind: FAIL_CLOSED, acquirePeriodMs, heartbeatPeriodMs: 0 };
     }
     const leaseDurationMs = Math.max(LEASE_MS_MIN, config.leaseDurationMs);
     const heartbeatPeriodMs = Math.min(config.heartbeatPeriodMs ?? 0, Math.floor(leaseDurationMs / 2));
