@@ -144,4 +144,21 @@ testEachWay("what is refused", async way =>
     assert.strictEqual(await way.item("a"), undefined);
 });
 
+test("a group fails if its first lease has ended when the program hears of its last lock", async () =>
+{
+    const store = memoryStore();
+    const busy = await new FailOpen({ store, leaseDurationMs: 60000 }).acquireLock("b");
+    const client = new FailOpen({ store, leaseDurationMs: 1000, pollPeriodMs: 10 });
+    const failed = assert.rejects(client.acquireLocks(["a", "b"], { waitMs: 60000 }), { code: "LockLost" });
+
+    await support.sleep(500); /* This makes the second lease outlast the first. */
+    const released = busy.release();
+
+    while (!/^ddblock_lost_total.* [1-9]$/m.test(client.metrics))
+    {
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+    }
+    await Promise.all([failed, released]);
+});
+
 support.mustEnd();
