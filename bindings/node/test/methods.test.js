@@ -2,6 +2,7 @@
 "use strict";
 
 const assert = require("assert");
+const { promisify } = require("util");
 const { DynamoDB, DynamoDBClient } = require("@aws-sdk/client-dynamodb");
 const { DynamoDBDocument } = require("@aws-sdk/lib-dynamodb");
 
@@ -80,6 +81,25 @@ testEachWay("a spy on putItem of SDK 2 gets the requests, also behind a Document
         await client.withLock("a", async () => assert(await way.isHeld("a")));
         assert.strictEqual(mock.callCount(), 1);
     }
+});
+
+testEachWay("the replaced methods of SDK 2 may return a promise", async way =>
+{
+    const dynamodb = support.documentClient().service;
+
+    ["getItem", "putItem", "deleteItem"].forEach(name => { dynamodb[name] = promisify(dynamodb[name]); });
+    await way.failClosed({ dynamodb }).withLock("a", async () => assert(await way.isHeld("a")));
+    assert(!await way.isHeld("a"));
+});
+
+testEachWay("a hard timeout ends a call through a mock of SDK 2 whose read cannot be aborted", async way =>
+{
+    const dynamodb = support.documentClient().service;
+    let answer;
+
+    dynamodb.getItem = () => ({ promise: () => new Promise(resolve => { answer = resolve; }) });
+    await assert.rejects(way.failOpen({ dynamodb }).acquireLock("a", { hardTimeoutMs: 300 }), { status: "UNAVAILABLE" });
+    answer?.({}); /* close() waits for it. */
 });
 
 testEachWay("an option that only the library obeys is refused once a mock gets the requests", async (way, t) =>
