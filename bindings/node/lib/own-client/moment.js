@@ -10,7 +10,8 @@ class Moment
     #unixMs = unixNow();
     #uptime = process.uptime();
 
-    /** The time since then, by the clock that has advanced further. While a test fakes the date, only its timers count.
+    /** The time since then, by the clock that has advanced further. A date that a test fakes after this module has been
+     * loaded does not count.
      * @returns {number} */
     get ageMs()
     {
