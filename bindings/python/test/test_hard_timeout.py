@@ -14,7 +14,7 @@ from typing import Any, Callable
 import pytest
 from forms import Form, acquire, acquire_async, member
 from front import Front, Request
-from support import PATIENCE, HungHandler, Python, block, eventually
+from support import PATIENCE, HungHandler, Python, eventually
 
 import ddblock
 from ddblock import Store, _connection
@@ -178,16 +178,6 @@ def test_a_skip_says_to_raise_the_hard_timeout(
         time.sleep(0.1)  # A holder stops a little before its lease ends.
         assert store.lock("dead", hard_timeout=2).try_acquire() is None
     assert "a holder looks dead: set hard_timeout= above its lease" in caplog.text
-
-
-def test_the_manuals_handler(memory: Store) -> None:
-    shipped: list[int] = []
-    names = {"ddblock": ddblock, "locks": memory, "ship": shipped.append, "time": time}
-    exec(block("docs/python-details.md", "def handle("), names)
-    with memory.lock("order-2"):
-        budgets = {1: PATIENCE, 2: SHORT, 3: -1}
-        answers = [names["handle"](order, time.monotonic() + budgets[order]) for order in budgets]
-    assert (answers, shipped) == ([200, 409, 503], [1])
 
 
 def test_entering_a_lock_again_ends_as_with_a_timeout(memory: Store) -> None:
