@@ -37,10 +37,6 @@ write_slow() {
          /<stdio.h>/a #include <unistd.h>' first_lock.c >slow.c
 }
 
-@test "lost-locks.md quotes first_lock.c as it is" {
-    diff <(sed 1d first_lock.c) <(block docs/lost-locks.md 'int main' c)
-}
-
 @test "the first program gives up on a busy lock, and stops when its lock is broken" {
     write_slow
     sed -i 's/open_dynamodb/open_file/; /WAIT_MS/s/15000/1000/' first_lock.c

@@ -105,7 +105,7 @@ function leader(text)
 /** @type {Record<string, Recipe>} */
 const LIBRARY_RECIPES = {
     c: {
-        build: () => native("c", edit(block("docs/lost-locks.md", "int main"), ENDLESS, STEP)),
+        build: () => native("c", edit(read("examples/first_lock.c"), ENDLESS, STEP)),
         diesOfSigterm: true, isStartedAgain: true
     },
     "c-leader": {
