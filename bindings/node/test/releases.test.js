@@ -371,6 +371,25 @@ testEachWay("an exit names each fail-closed lock whose release is not confirmed"
     assert(named.includes("released") || !await way.isHeld("released"), out);
 });
 
+testEachWay("an exit names each fail-closed lock that close() has left held, once", async way =>
+{
+    const { out, code } = await way.run(`
+        const open = () => new ddblock.FailClosed({ ...table, dynamodb: connect(), acquirePeriodMs: 1 });
+        const [awaited, hurried, late] = [open(), open(), open()];
+
+        await Promise.all([awaited.acquireLock("awaited"), hurried.acquireLock("hurried"), late.acquireLock("late")]);
+        await awaited.close();
+        process.on("exit", () => late.close());
+        await hurried.withLock("block", () =>
+        {
+            hurried.close();
+            process.exit(0);
+        });`);
+    const named = [...out.matchAll(/DdblockWarning: the client is closed, .* lock '(\w+)'/g)].map(([, id]) => id);
+
+    assert.deepStrictEqual([code, named], [0, ["awaited", "hurried", "block", "late"]], out);
+});
+
 test("an exit does not warn of a release that the addon completes, but a worker's exit cannot wait for that", async () =>
 {
     const program = `

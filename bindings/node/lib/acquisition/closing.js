@@ -2,9 +2,9 @@
  * that work is running, nor a fail-closed one under which it may be. */
 "use strict";
 
-const { nextEvent, startTimer } = require("../base/real-time.js");
+const { startTimer } = require("../base/real-time.js");
 const { failsClosed } = require("./implementation.js");
-const { warnOfLeftLock } = require("./release-warnings.js");
+const { warnIfLeftHeld } = require("./release-warnings.js");
 
 /** @typedef {import("./acquisition.js").Acquisition} Acquisition */
 
@@ -34,16 +34,6 @@ async function release(acquisition)
     }
 }
 
-/** @param {Acquisition} acquisition @param {string} until */
-async function warnIfHeldForEver(acquisition, until)
-{
-    if (acquisition.state === "held" && failsClosed(acquisition.impl.config))
-    {
-        warnOfLeftLock(acquisition, until);
-        await nextEvent(); /* Node.js must print the warning before the program can exit. */
-    }
-}
-
 /** Stopping the heartbeats lets the lock expire and the process end, even if the work never does.
  * @param {Acquisition} acquisition */
 async function leaveToBlock(acquisition)
@@ -59,7 +49,6 @@ async function leaveToBlock(acquisition)
         return;
     }
     acquisition.impl.stopHeartbeats();
-    await warnIfHeldForEver(acquisition, "the work of withLock ends");
 }
 
 /** @param {Acquisition} acquisition @returns {Promise<void>} */
@@ -69,11 +58,13 @@ function closeAcquisition(acquisition)
 
     if (keeper === "block" && state !== "waiting" && !letGo)
     {
-        return leaveToBlock(acquisition);
+        const waiting = leaveToBlock(acquisition);
+
+        return failsClosed(impl.config) ? warnIfLeftHeld(acquisition, waiting) : waiting;
     }
     if (keeper === "program" && state === "held" && failsClosed(impl.config))
     {
-        return warnIfHeldForEver(acquisition, "you call its release()");
+        return warnIfLeftHeld(acquisition);
     }
     return release(acquisition);
 }

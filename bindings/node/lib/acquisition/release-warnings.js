@@ -5,6 +5,7 @@
 const { inspect } = require("util");
 
 const { warn, warnAtExit } = require("../base/errors.js");
+const { nextEvent } = require("../base/real-time.js");
 const { atExit } = require("../native.js");
 const { isInDoubt } = require("../own-client/failures.js");
 
@@ -17,6 +18,8 @@ const HAS_NEXT_HOLDER = /the lock has since been (freed, or )?taken by/;
 
 /** @type {Set<Acquisition>} the fail-closed locks whose release is in flight */
 const releasing = new Set();
+/** @type {Set<Acquisition>} the fail-closed locks that close() does not release, until it has warned of them */
+const leaving = new Set();
 let isExiting = false;
 
 /** @param {Acquisition} acquisition */
@@ -55,15 +58,25 @@ function warnOfFailedRelease(acquisition, error)
     }
 }
 
-/** @param {Acquisition} acquisition @param {string} until */
-function warnOfLeftLock(acquisition, until)
+/** @param {Acquisition} acquisition */
+function warningOfLeftLock(acquisition)
 {
-    warn(`the client is closed, but ${nameOf(acquisition)} stays held until ${until}. ${ADVICE}`);
+    const until = acquisition.keeper === "block" ? "the work of withLock ends" : "you call its release()";
+
+    return `the client is closed, but ${nameOf(acquisition)} stays held until ${until}. ${ADVICE}`;
 }
 
-function warnOfUnconfirmed()
+function warnOfHeldAtExit()
 {
     isExiting = true;
+    for (const acquisition of leaving)
+    {
+        leaving.delete(acquisition);
+        if (acquisition.state === "held")
+        {
+            warnAtExit(warningOfLeftLock(acquisition));
+        }
+    }
     for (const acquisition of releasing)
     {
         releasing.delete(acquisition);
@@ -78,7 +91,7 @@ function warnOfUnconfirmed()
  * check then runs after the addon's exit action, which waits for releases. */
 function watchExit()
 {
-    atExit(warnOfUnconfirmed);
+    atExit(warnOfHeldAtExit);
 }
 
 /** Warns if the process or worker exits before endRelease is called.
@@ -88,7 +101,7 @@ function beginRelease(acquisition)
     releasing.add(acquisition);
     if (isExiting)
     {
-        warnOfUnconfirmed();
+        warnOfHeldAtExit();
     }
 }
 
@@ -98,4 +111,22 @@ function endRelease(acquisition)
     releasing.delete(acquisition);
 }
 
-module.exports = { beginRelease, endRelease, mayLeaveHeld, warnOfFailedRelease, warnOfLeftLock, watchExit };
+/** Warns if a fail-closed lock is still held when close() has finished waiting for it, or when the process exits before that.
+ * @param {Acquisition} acquisition @param {Promise<void>} [waiting] */
+async function warnIfLeftHeld(acquisition, waiting)
+{
+    leaving.add(acquisition);
+    if (isExiting)
+    {
+        warnOfHeldAtExit();
+    }
+    await waiting;
+    if (acquisition.state === "held")
+    {
+        warn(warningOfLeftLock(acquisition));
+        await nextEvent(); /* Node.js must print the warning before the program can exit. */
+    }
+    leaving.delete(acquisition);
+}
+
+module.exports = { beginRelease, endRelease, mayLeaveHeld, warnIfLeftHeld, warnOfFailedRelease, watchExit };
