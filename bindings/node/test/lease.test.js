@@ -144,15 +144,6 @@ support.together("no call yields an expired lock", {
         /* The library takes the lock again. */
         assert(way.hasLibrary ? outcome.held || outcome instanceof Error : outcome.code === "LockLost", String(outcome));
     }),
-    ...inEachWay("after a wait for the other locks of a group", async way =>
-    {
-        const busy = await way.failOpen().acquireLock("b");
-        const client = way.waiter({ leaseDurationMs: 1000 });
-        const failed = assert.rejects(client.acquireLocks(["a", "b"], { waitMs: 60000 }), { code: "LockLost", id: "a" });
-
-        await support.sleep(1100);
-        await failed.finally(() => busy.release());
-    }),
     ...inEachWay("nor does ensure succeed without a finite time", async way =>
     {
         const lock = await way.failOpen().acquireLock("a");

@@ -113,11 +113,8 @@ class Write
 
     #tellListeners()
     {
-        if (this.#timer !== undefined)
-        {
-            clearTimeout(this.#timer);
-            this.#timer = undefined;
-        }
+        clearTimeout(this.#timer);
+        this.#timer = undefined;
         this.#listeners.splice(0).forEach(listener => listener());
     }
 
