@@ -95,6 +95,26 @@ test("a call ends on time in the queue, which then goes on", async t =>
     assert.deepStrictEqual(await patient, []);
 });
 
+test("a call that times out in the queue names its store's outage, until that is over", async t =>
+{
+    const [first, second] = [await frozen(t), await frozen(t)];
+    const [client, other] = [first, second].map(({ endpoint }) => open(t, { dynamodb: support.documentClient(endpoint), ...TABLE }));
+
+    await support.eventually(async () =>
+    {
+        const messages = await Promise.all(Array.from({ length: 10 }, () => timeoutOf(client.showLock("a", SHORT))));
+
+        return /two other calls.*no reply from/.test(messages[9]);
+    });
+    first.thaw();
+    await client.showLock("a");
+    const ahead = [other.showLock("a"), other.showLock("b")];
+
+    await support.eventually(async () => /still under way$/.test(await timeoutOf(client.showLock("a", SHORT))));
+    second.thaw();
+    await Promise.all(ahead);
+});
+
 test("a call ends on time while the SDK looks for its region", async t =>
 {
     const dynamodb = new DynamoDB({ endpoint: support.ENDPOINT, credentials: support.KEYS, region: () => new Promise(() => {}) });
