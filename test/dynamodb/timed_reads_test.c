@@ -64,6 +64,28 @@ TEST_ON_MAIN_EMULATOR(a_table_that_hangs_is_named_and_is_read_again_later)
     table_close(&table);
 }
 
+/* The pause before a retry is random, so the deadline may also come during a request. */
+TEST_ON_MAIN_EMULATOR(a_read_that_ends_early_does_not_claim_to_have_timed_out)
+{
+    ddblock_id id = ddblock_id_string("lock");
+    struct table table;
+    ddblock_error error = {0};
+    ddblock_info info;
+    ddblock_status status;
+    struct instant deadline;
+    int tries = 0;
+
+    table_open(&table, *state);
+    fault_proxy_tell(&table.proxy, "on GetItem 1+ refuse exceeded");
+    do {
+        deadline = instant_add(clock_now(), duration_from_ms(TIMEOUT_MS));
+        status = ddblock_show_within(table.proxied, &id, TIMEOUT_MS, &info, &error);
+    } while (!instant_before(clock_now(), deadline) && ++tries < 20);
+    expect_status(status, DDBLOCK_THROTTLED, &error);
+    assert_contains(error.message, "the timeout leaves no time for another try: ");
+    table_close(&table);
+}
+
 /* The store's retry quota would be used up after 35 failures. */
 TEST_ON_MAIN_EMULATOR(short_timeouts_leave_other_calls_their_retries)
 {

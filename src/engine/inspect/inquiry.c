@@ -138,6 +138,17 @@ static ddblock_status await_end(struct inquiry_task *self, ddblock_error *error)
     return status;
 }
 
+/* A call ends before its deadline if the next try would come too late. */
+static const char *timeout_prefix(const struct inspection *inspection)
+{
+    if (!inspection->timed_out) {
+        return "";
+    }
+    return instant_before(inspection->resume_at, inspection->deadline)
+               ? "timed out: "
+               : "the timeout leaves no time for another try: ";
+}
+
 static ddblock_status result_of(const struct inquiry_task *self, ddblock_error *error)
 {
     ddblock_status status = self->status;
@@ -145,10 +156,10 @@ static ddblock_status result_of(const struct inquiry_task *self, ddblock_error *
     if (status == DDBLOCK_OK) {
         return status;
     }
-    return status_set(
-        error, status, "%s%s%s", self->inquiry.inspection.timed_out ? "timed out: " : "",
-        status == DDBLOCK_IN_DOUBT ? "the change may or may not have been made: " : "",
-        self->failure[0] != '\0' ? self->failure : ddblock_status_text(status));
+    return status_set(error, status, "%s%s%s", timeout_prefix(&self->inquiry.inspection),
+                      status == DDBLOCK_IN_DOUBT ? "the change may or may not have been made: "
+                                                 : "",
+                      self->failure[0] != '\0' ? self->failure : ddblock_status_text(status));
 }
 
 ddblock_status inquiry_deadline(int64_t timeout_ms, struct instant *ret_deadline,
