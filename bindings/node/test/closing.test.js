@@ -106,7 +106,8 @@ support.together("close()", {
         const client = way.failClosed({ dynamodb: front.dynamodb });
 
         await way.failClosed().acquireLock("b");
-        const failed = assert.rejects(client.acquireLocks(["a", "b"], { waitMs: 60000 }), { status: "CANCELLED" });
+        const failed = assert.rejects(client.acquireLocks(["a", "b"], { waitMs: 60000 }),
+            { code: "RequestAbortedError", status: "CANCELLED", message: "the client was closed" });
 
         await support.eventually(() => front.sent.length > 1);
         await client.close();

@@ -159,7 +159,7 @@ def test_close_succeeds_if_a_block_ends_before_the_other_locks_are_released(
 def test_a_run_is_not_done_and_its_end_closes_the_store(locks: Store, others: Store) -> None:
     with lost_at_end(locks.lock("a", once_per=3600)) as held:
         locks.close()
-        with pytest.raises(ddblock.LockLost):
+        with pytest.raises(ddblock.LockLost, match="the store was closed"):
             held.commit([{"Delete": {"TableName": "rows", "Key": {"id": {"S": "a"}}}}])
     shown = others.show("a")
     assert (shown.held, shown.done) == (False, None)

@@ -321,7 +321,10 @@ class Acquisition
         const waiting = this.#waiting.splice(0);
         const report = () =>
         {
-            this.#call?.fail(event === EVENT.NOT_ACQUIRED ? error : undefined);
+            /* If we have cancelled the wait, the call knows why. */
+            const wasCancelled = event !== EVENT.NOT_ACQUIRED || (this.#letGo && error?.status === "CANCELLED");
+
+            this.#call?.fail(wasCancelled ? undefined : error);
             waiting.forEach(callback => callback(outcome));
         };
 
