@@ -6,6 +6,7 @@
  *
  * Any number of copies can run on the tables "locks" and "wallets". After status 409 or 503, or
  * without a response, send the same payment again to any copy; it is harmless to repeat one.
+ * A copy answers in a second only while it has at most 200 connections (CONNECTIONS_MAX).
  *
  * SIGTERM ends the service within Docker's ten seconds. It has no authentication, so it listens
  * only on 127.0.0.1. To make it yours, replace parts 1 and 3. See docs/c.md. */
@@ -50,6 +51,7 @@ struct request {
     ddblock_error error;
     unsigned code; /* The response's status and text. */
     char text[400];
+    const char *allowed; /* Status 405 must name the right method (RFC 9110, section 15.5.6). */
 };
 
 struct payment {
@@ -287,12 +289,16 @@ static ddblock_status route(struct request *request, struct MHD_Connection *conn
 {
     struct payment payment = {.id = get_name(connection, "id")};
     const char *cents = get_name(connection, "cents");
-    bool is_payment = strcmp(method, "POST") == 0 && strcmp(path, "/pay") == 0;
-    bool is_balance = strcmp(method, "GET") == 0 && strcmp(path, "/balance") == 0;
-    bool is_holder = strcmp(method, "GET") == 0 && strcmp(path, "/holder") == 0;
+    bool is_payment = strcmp(path, "/pay") == 0;
+    bool is_balance = strcmp(path, "/balance") == 0;
+    bool is_holder = strcmp(path, "/holder") == 0;
 
     if (!is_payment && !is_balance && !is_holder) {
         return answer(request, MHD_HTTP_NOT_FOUND, "use POST /pay, GET /balance or GET /holder");
+    }
+    if (strcmp(method, is_payment ? "POST" : "GET") != 0) {
+        request->allowed = is_payment ? "POST" : "GET";
+        return answer(request, MHD_HTTP_METHOD_NOT_ALLOWED, "this path needs another method");
     }
     request->wallet = get_name(connection, "wallet");
     if (request->wallet == NULL || (is_payment && payment.id == NULL)) {
@@ -345,6 +351,7 @@ static enum MHD_Result on_request(void *service, struct MHD_Connection *connecti
 
     /* Anybody who can write a lock chooses its owner, so a browser must not take that for HTML. */
     if (response != NULL &&
+        (request.allowed == NULL || MHD_add_response_header(response, "Allow", request.allowed)) &&
         MHD_add_response_header(response, "Content-Type", "text/plain; charset=utf-8") &&
         MHD_add_response_header(response, "X-Content-Type-Options", "nosniff")) {
         result = MHD_queue_response(connection, request.code, response);

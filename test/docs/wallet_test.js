@@ -160,7 +160,9 @@ it("pays once, and refuses malformed requests without sending anything", async t
     {
         assert.match(await copy.ask("POST", `/pay?wallet=a&id=4${cents}`), /^400 cents must/);
     }
-    assert.match(await copy.ask("GET", "/pay?wallet=a&id=4&cents=1"), /^404/);
+    assert.match(await copy.ask("GET", "/pay?wallet=a&id=4&cents=1"), /^405/);
+    assert.match(await copy.ask("POST", "/balance?wallet=a"), /^405/);
+    assert.match(await copy.ask("GET", "/other"), /^404/);
     assert.match(await copy.ask("GET", "/balance"), /^400/);
 });
 
