@@ -249,15 +249,19 @@ def test_a_second_release_raises_if_the_first_was_cancelled(
         may_answer.set()
 
 
-def test_the_exit_releases_all_but_a_daemon_threads_lock(python: Python, opening: str) -> None:
+@pytest.mark.parametrize("acquirer", ["main", "daemon"])
+def test_the_exit_releases_all_but_a_daemon_threads_lock(
+    python: Python, opening: str, acquirer: str
+) -> None:
     opening = opening.replace("lease=60", "fail_closed=True")
     source = f"""
         import threading
         locks, began = {opening}, threading.Event()
         locks.lock("main").acquire()
+        lock = locks.lock("daemon"){".acquire()" if acquirer == "main" else ""}
 
         def work():
-            with locks.lock("daemon"):
+            with lock:
                 began.set()
                 threading.Event().wait()
 
