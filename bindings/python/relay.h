@@ -21,6 +21,7 @@
 #define PYTHON_RELAY_H
 
 #include <stdatomic.h>
+#include <stddef.h>
 
 #include "ddblock/ddblock.h"
 
@@ -46,11 +47,15 @@ enum {
 /* The user pointer of an acquisition, with a futex for each of its locks. It must stay valid until
  * the locks are freed and a later ddblock_python_wake has returned. */
 typedef struct ddblock_futexes {
-    size_t count;
+    uint64_t count; /* With size_t, 32-bit x86 would need padding that ctypes does not add. */
     ddblock_lock *locks[DDBLOCK_GROUP_MAX];
     atomic_uint futexes[DDBLOCK_GROUP_MAX];
     _Atomic int64_t heartbeats_end_ns; /* on the clock of ddblock_python_now_ns; 0 means never */
 } ddblock_futexes;
+
+_Static_assert(offsetof(ddblock_futexes, heartbeats_end_ns) ==
+                   offsetof(ddblock_futexes, futexes) + DDBLOCK_GROUP_MAX * sizeof(atomic_uint),
+               "heartbeats_end_ns must need no padding");
 
 /* The struct to pass as the option log_user when the log function is ddblock_python_log. */
 typedef struct ddblock_log_pipe {
