@@ -22,8 +22,8 @@ class Scenario
     items = {};
     putMs = REPLY_MS;
 
-    /** @param {number} [leaseDurationMs] */
-    constructor(leaseDurationMs = LEASE_MS)
+    /** @param {number} [leaseDurationMs] @param {object} [options] */
+    constructor(leaseDurationMs = LEASE_MS, options = {})
     {
         const dynamodb = this.dynamodb = {
             get: ({ Key }, done) => done(null, { Item: this.items[Key.id] }),
@@ -36,7 +36,7 @@ class Scenario
         };
 
         host.clock = this.clock;
-        this.client = new FailOpen({ dynamodb, lockTable: "locks", partitionKey: "id", leaseDurationMs, owner: "us" });
+        this.client = new FailOpen({ dynamodb, lockTable: "locks", partitionKey: "id", leaseDurationMs, owner: "us", ...options });
     }
 
     /** Without silentMs, the holder writes no timestamp.
@@ -214,6 +214,42 @@ test("a group that fails gives back only what it has taken over", async () =>
     assert.strictEqual((await scenario.outcome(scenario.client.acquireLocks([..."abcd"], { waitMs: 0 }), 2000)).id, "d");
     assert.deepStrictEqual([..."abc"].map(id => [scenario.items[id].fencingToken, scenario.items[id].leaseDurationMs]),
         [[8, 2], [8, 2], [8, 1]]);
+});
+
+test("a group that has reached the program releases its takeover as usual", async () =>
+{
+    const scenario = new Scenario();
+
+    scenario.putHolder("a", 2);
+    await scenario.outcome(scenario.client.acquireLocks(["a"]), 100);
+    await scenario.outcome(scenario.client.close(), 100);
+    assert.deepStrictEqual([scenario.items.a.fencingToken, scenario.items.a.leaseDurationMs], [8, 1]);
+});
+
+test("close() gives back what a waiting group has taken over", async () =>
+{
+    const scenario = new Scenario();
+
+    scenario.putHolder("a", 2);
+    scenario.putHolder("b", 60000, 0);
+    await scenario.outcome(scenario.client.acquireLocks(["a", "b"], { waitMs: 30000 }), 100);
+    await scenario.outcome(scenario.client.close(), 100);
+    assert.deepStrictEqual([scenario.items.a.fencingToken, scenario.items.a.leaseDurationMs], [8, 2]);
+});
+
+test("withLock gives a takeover back if close() comes before its work begins", async () =>
+{
+    const scenario = new Scenario(LEASE_MS, { heartbeatPeriodMs: 0 });
+    const { put } = scenario.dynamodb;
+
+    scenario.putHolder("a", 2);
+    scenario.dynamodb.put = (request, done) => put(request, () =>
+    {
+        done();
+        void scenario.client.close();
+    });
+    assert.strictEqual((await scenario.outcome(scenario.client.withLock("a", assert.fail), 100)).code, "LockLost");
+    assert.deepStrictEqual([scenario.items.a.fencingToken, scenario.items.a.leaseDurationMs], [8, 2]);
 });
 
 test("a takeover whose reply comes after the hard timeout is given back", async () =>

@@ -78,7 +78,11 @@ function handOver(acquisitions)
     {
         throw gone.loss ?? gone.lossOf(errorOf("LOST", "the lease ended while the other locks were being acquired"));
     }
-    acquisitions.forEach(each => { each.keeper = "program"; });
+    for (const each of acquisitions)
+    {
+        each.keeper = "program";
+        each.impl.isUnused = false;
+    }
 }
 
 /* acquire(id, options, { next, deadline }) acquires one lock, and next has the keys of the locks that follow it. keyOf(id)
@@ -114,6 +118,7 @@ async function acquireAll(ids, { signal, waitMs, ...options }, { acquire, acquis
             const lock = await acquire(ids[index], { ...options, waitMs: leftMs, signal: stop.signal }, { next, deadline })
                 .catch(error => { throw stop.signal.aborted ? error : about(error); });
             lock.once("lost", error => stop.abort(about(error)));
+            acquisitionOf(lock).impl.isUnused = true; /* until handOver, since close() may release it too */
             locks[index] = lock;
             touch();
         }
@@ -122,7 +127,6 @@ async function acquireAll(ids, { signal, waitMs, ...options }, { acquire, acquis
     }
     catch (error)
     {
-        locks.forEach(lock => { acquisitionOf(lock).impl.isUnused = true; });
         const ended = new Set();
 
         await waitWithin(deadline, Promise.all(locks.map(lock => releaseAfterError(lock).then(() => ended.add(acquisitionOf(lock))))));

@@ -11,8 +11,8 @@
  * Says why the acquisition has no result yet, or returns undefined if the library is about to report one.
  * @property {(isDone: boolean) => void} release Releases the lock, or cancels the wait.
  * @property {() => void} stopHeartbeats Lets the lock of a block expire, and its process end. It can still be released.
- * @property {boolean} isUnused Whether the program never got the lock, because it came too late or a later lock of
- * acquireLocks has failed.
+ * @property {boolean} isUnused Whether the program has not got the lock, because it came too late or acquireLocks has not
+ * returned it.
  * @property {boolean} canReleaseAgain Whether a failed release can be repeated.
  * @property {(guid: Buffer) => Promise<void>} releaseAgain Repeats it, given the guid at the first attempt, and tells no
  * event. It succeeds if the lock is gone or has another holder.
