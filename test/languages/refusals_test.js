@@ -46,7 +46,8 @@ const CASES = [
 /* What Node.js says, and what Python says in its place. */
 const NOUNS = [
     ["String(x)", "str(x)"], ["Array.from", "list"], ["a Map, use Object.fromEntries", "pairs, use dict"],
-    [/a string, use Buffer.*/g, "a Binary, use bytes(x)"], ["true", "True"], ["false", "False"],
+    [/Pass binary data; .*/g, "For a Binary, use bytes(x); for base64, base64.b64decode(x); for text, x.encode()"],
+    ["true", "True"], ["false", "False"],
     ["a Buffer, a typed array or an ArrayBuffer", "bytes"], ["an object", "a dict"], ["an array", "a list"], [/array/gi, "list"],
     ["Object", "dict"], ["null", "None"], ["not string", "not str"], ["not number", "not int"], ["boolean", "bool"],
     [/a DocumentClient.*/g, "boto3.resource, pass plain=True"], [/\{ (\w+):/g, '{"$1":'], ["{ ", "{"], [" }", "}"]
