@@ -34,7 +34,7 @@ struct contest {
     bool fair;
     long threads;
     long lease_ms;
-    int64_t poll_ms;
+    int64_t poll_ms; /* -1: the default */
     int hold_ms;
     int rest_ms;
     int connected[2]; /* a pipe: each process writes a byte */
@@ -107,13 +107,14 @@ static void run(struct contender *contenders)
 {
     ddblock_store *store = standin_open_store(&standin);
     ddblock_client_options options;
+    ddblock_error error;
 
     ddblock_client_options_init(&options);
     options.owner = "bench";
     options.lease_duration_ms = contest->lease_ms;
-    options.poll_period_ms = contest->poll_ms;
-    if (ddblock_client_open(store, &options, &client, NULL) != DDBLOCK_OK) {
-        die("no memory");
+    options.poll_period_ms = contest->poll_ms >= 0 ? contest->poll_ms : DDBLOCK_AUTO;
+    if (ddblock_client_open(store, &options, &client, &error) != DDBLOCK_OK) {
+        die(error.message);
     }
     get_ready();
     for (long i = 0; i < contest->threads; i++) {
@@ -205,7 +206,7 @@ static void measure(bool fair, int argc, char **argv)
     contest->lease_ms = strtol(argv[6], NULL, 10);
     contest->hold_ms = (int)strtol(argv[7], NULL, 10);
     contest->rest_ms = (int)strtol(argv[8], NULL, 10);
-    contest->poll_ms = argc > 9 ? strtoll(argv[9], NULL, 10) : DDBLOCK_AUTO;
+    contest->poll_ms = argc > 9 ? strtoll(argv[9], NULL, 10) : -1;
     standin_start(&standin, (char *[]){argv[1], argv[5], NULL});
     ddblock_store_close(standin_open_store(&standin)); /* loads libcurl once for all */
     if (pipe(contest->gate) != 0) {
