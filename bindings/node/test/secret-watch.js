@@ -8,7 +8,7 @@ const { inspect } = require("util");
 /* All of the tests' keys have this secret. */
 const SECRET_KEY = "made-up";
 
-/* Whoever knows a guid can release its lock. A printed configuration has one, and may have keys further down. */
+/* A guid is a secret, because it is enough to release the lock. A printed configuration contains one, and maybe AWS keys. */
 const PRINTED_CONFIG = /\b(guid|lockTable|secretAccessKey|sessionToken)\W{0,2}: /;
 
 /** Searches what console.log would print of an error or a warning.
