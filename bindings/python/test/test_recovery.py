@@ -46,19 +46,26 @@ def test_a_skip_warns_of_a_dead_holder(table: str, caplog: pytest.LogCaptureFixt
     assert "looks dead: set take_over_wait=" in skips[0].getMessage()
 
 
-def test_a_cancelled_call_does_not_hide_the_death(table: str) -> None:
-    async def cancel_too_late(locks: ddblock.Store) -> None:
+@pytest.mark.parametrize("how", ["cancel", "close", "close in a block"])
+def test_an_interrupted_call_does_not_hide_the_death(table: str, how: str) -> None:
+    async def interrupt_too_late(locks: ddblock.Store) -> None:
         task = asyncio.ensure_future(locks.lock("a").acquire_async())
         await asyncio.sleep(0)
         eventually(lambda: locks.show("a").token > held.token)  # This blocks the event loop.
         time.sleep(0.1)  # for the reply
-        task.cancel()
-        with pytest.raises(asyncio.CancelledError):
+        if how == "cancel":
+            task.cancel()
+        elif how == "close":
+            locks.close()
+        else:
+            with pytest.raises(ddblock.LockLost), locks.lock("b"):
+                locks.close()
+        with pytest.raises(asyncio.CancelledError if how == "cancel" else ddblock.Error):
             await task
 
     with ddblock.dynamodb(table, lease=0.5, heartbeat=0) as dead, ddblock.dynamodb(table) as locks:
         held = dead.lock("a").acquire()
-        asyncio.run(cancel_too_late(locks))
+        asyncio.run(interrupt_too_late(locks))
         with locks.lock("a") as next_holder:
             assert next_holder.token == held.token + 2
             assert next_holder.taken_over_from is not None
