@@ -237,20 +237,23 @@ test("close() gives back what a waiting group has taken over", async () =>
     assert.deepStrictEqual([scenario.items.a.fencingToken, scenario.items.a.leaseDurationMs], [8, 2]);
 });
 
-test("withLock gives a takeover back if close() comes before its work begins", async () =>
+for (const [call, ...parameters] of [["withLock", "a", assert.fail], ["acquireLocks", ["a"]]])
 {
-    const scenario = new Scenario(LEASE_MS, { heartbeatPeriodMs: 0 });
-    const { put } = scenario.dynamodb;
-
-    scenario.putHolder("a", 2);
-    scenario.dynamodb.put = (request, done) => put(request, () =>
+    test(`${call} gives a takeover back if close() comes just after the reply`, async () =>
     {
-        done();
-        void scenario.client.close();
+        const scenario = new Scenario(LEASE_MS, { heartbeatPeriodMs: 0 });
+        const { put } = scenario.dynamodb;
+
+        scenario.putHolder("a", 2);
+        scenario.dynamodb.put = (request, done) => put(request, () =>
+        {
+            done();
+            void scenario.client.close();
+        });
+        assert.strictEqual((await scenario.outcome(scenario.client[call](...parameters), 100)).code, "LockLost");
+        assert.deepStrictEqual([scenario.items.a.fencingToken, scenario.items.a.leaseDurationMs], [8, 2]);
     });
-    assert.strictEqual((await scenario.outcome(scenario.client.withLock("a", assert.fail), 100)).code, "LockLost");
-    assert.deepStrictEqual([scenario.items.a.fencingToken, scenario.items.a.leaseDurationMs], [8, 2]);
-});
+}
 
 test("a takeover whose reply comes after the hard timeout is given back", async () =>
 {

@@ -118,7 +118,6 @@ async function acquireAll(ids, { signal, waitMs, ...options }, { acquire, acquis
             const lock = await acquire(ids[index], { ...options, waitMs: leftMs, signal: stop.signal }, { next, deadline })
                 .catch(error => { throw stop.signal.aborted ? error : about(error); });
             lock.once("lost", error => stop.abort(about(error)));
-            acquisitionOf(lock).impl.isUnused = true; /* until handOver, since close() may release it too */
             locks[index] = lock;
             touch();
         }

@@ -74,6 +74,44 @@ testEachWay("one is lost while another is waited for", async way =>
     await held.release();
 });
 
+testEachWay("a takeover whose lease ends during the wait is given back", async way =>
+{
+    await way.usurp("y", { leaseDurationMs: 2 });
+    await way.usurp("z");
+    const client = way.failOpen({ leaseDurationMs: 2000 });
+
+    await assert.rejects(client.acquireLocks(["y", "z"], { waitMs: 60000 }), { code: "LockLost", id: "y" });
+    await support.eventually(async () => (await way.item("y")).leaseDurationMs !== 2000);
+    assert.strictEqual((await way.item("y")).leaseDurationMs, 2);
+});
+
+test("an exit gives a takeover back if the program has not heard of it", async () =>
+{
+    const Item = { id: "unheard", fencingToken: 7, guid: Buffer.from("of the dead"), leaseDurationMs: 2 };
+
+    await support.documentClient().put({ TableName: "locks", Item }).promise();
+    const ended = await support.run(`
+        const { FailOpen } = require(${JSON.stringify(support.PACKAGE)});
+        const dynamodb = ${JSON.stringify(support.place())};
+        const client = new FailOpen({ dynamodb, lockTable: "locks", partitionKey: "id", leaseDurationMs: ${LEASE_MS} });
+
+        client.showLock("unheard").then(() => /* The library has its credentials, and needs the event loop no more. */
+        {
+            client.acquireLock("unheard");
+            while (!/^ddblock_locks_held.* 1$/m.test(client.metrics))
+            {
+                Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+            }
+            process.exit(0);
+        });`);
+
+    assert.deepStrictEqual(ended, { out: "", code: 0 });
+    await support.eventually(async () => (await support.item("locks", { id: "unheard" })).leaseDurationMs !== LEASE_MS);
+    const { fencingToken, leaseDurationMs } = await support.item("locks", { id: "unheard" });
+
+    assert.deepStrictEqual([fencingToken, leaseDurationMs], [8, 2]);
+});
+
 testEachWay("waitMs is for all of them together", async (way, t) =>
 {
     const client = way.failOpen();

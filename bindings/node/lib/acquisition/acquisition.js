@@ -126,6 +126,7 @@ class Acquisition
         this.#impl = impl;
         this.#isJob = isJob;
         this.keeper = keeper;
+        impl.isUnused = keeper === "group"; /* until handOver in lock-all.js */
         this.#call = new PendingCall(callback, { signal, deadline }, () => this.#giveUp({ isUnheard: true }),
             at => this.#failNow(impl.errorAtDeadline(at)));
         try

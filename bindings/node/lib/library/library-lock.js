@@ -80,6 +80,10 @@ class LibraryLock
 
         clearInterval(this.#unansweredCheck);
         this.#wasAcquired ||= event === EVENT.ACQUIRED;
+        if (event === EVENT.LOST) /* Only a release frees the library's handle, and the program may never call release(). */
+        {
+            this.#startRelease(false);
+        }
         if (event === EVENT.NOT_ACQUIRED)
         {
             this.#handle.connection?.sightings.add(this.#handle.store, idOf(this.config), this.#options);
@@ -217,7 +221,16 @@ class LibraryLock
         {
             this.#fail(errorOf("CANCELLED", "the client was closed"));
         }
-        else if (this.isUnused || !this.#wasAcquired)
+        else
+        {
+            this.#startRelease(isDone);
+        }
+    }
+
+    /** @param {boolean} isDone */
+    #startRelease(isDone)
+    {
+        if (this.isUnused || !this.#wasAcquired)
         {
             loadAddon().releaseUnused(this);
         }
