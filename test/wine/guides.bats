@@ -13,9 +13,10 @@ setup() {
     mkdir "$BATS_TEST_TMPDIR/my project"
     cd "$BATS_TEST_TMPDIR/my project" || exit
     port=$(free_port)
-    setsid "$WINDOWS" "$ROOT/build/wine/venv/ministack/Scripts/python.exe" "$ROOT/scripts/emulator.py" "$port" >../emulator.log 3>&- &
+    setsid "$WINDOWS" "$ROOT/build/wine/venv/ministack/Scripts/python.exe" "$ROOT/scripts/emulator.py" "$port" \
+        >../emulator.log 2>&1 3>&- &
     emulator=$!
-    wait_until grep -q '^set ' ../emulator.log
+    wait_until grep -q '^set ' ../emulator.log || { tail --verbose --lines 50 ../emulator.log && false; }
     terminal=('@echo off' "$(grep '^set ' ../emulator.log)")
 }
 
