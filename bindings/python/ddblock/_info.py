@@ -83,9 +83,6 @@ class LockInfo:
     """
 
     def __init__(self, name: Name, info: native.Info, job: native.Job | None = None) -> None:
-        """Copies the data that `info` points to. Call it at once, on the thread that received
-        `info`.
-        """
         self.name: Name = name
         """The lock's name."""
         self.kind: str = _KINDS[info.kind]
