@@ -239,6 +239,7 @@ def test_the_error_warns_of_a_fail_closed_lock_and_the_exit_frees_it(
     """)
     assert "may have acquired this fail-closed lock" in program.line()
     eventually(lambda: others.show("a").held)
+    time.sleep(3.3)  # The exit must also wait for a late reply.
     outage.over.set()
     program.communicate(timeout=PATIENCE)
     assert not others.show("a").held
