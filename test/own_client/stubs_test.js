@@ -171,3 +171,10 @@ test("withLock runs its work if the clock returns nothing", () => assertPrints(`
 test("the guid is what randomBytes returns", () => assertPrints(`
     require("crypto").randomBytes = size => Buffer.alloc(size, 7);
     open({ put: ({ Item }) => console.log(Item.guid.equals(Buffer.alloc(64, 7))) }).acquireLock("a");`, "true\n"));
+
+test("a fail-closed withLock works with fake timers that are numbers, as in Node.js 18", () => assertPrints(`
+    require("timers").setTimeout = () => 1;
+    const dynamodb = { get: succeed, put: succeed, delete: succeed };
+    const client = new (load().FailClosed)({ dynamodb, lockTable: "locks", partitionKey: "id", acquirePeriodMs: 10 });
+
+    console.log(await client.withLock("a", () => "done"));`, "done\n"));

@@ -72,7 +72,8 @@ class Verifier
     {
         if (this.#resumeMs < Infinity)
         {
-            this.#nextRead = setTimeout(() => this.verify().then(() => this.watch()), VERIFY_PERIOD_MS).unref();
+            this.#nextRead = setTimeout(() => this.verify().then(() => this.watch()), VERIFY_PERIOD_MS);
+            this.#nextRead.unref?.(); /* Fake timers may lack unref. */
         }
     }
 
