@@ -112,7 +112,7 @@ for (const ending of ["", "await client.close(); process.exit();"])
     {
         let thawing;
         /* The reply comes later than an exit would wait for it. */
-        const { endpoint, thaw } = await freezer(t, () => (thawing ??= support.sleep(3000).then(thaw), true));
+        const { endpoint, thaw } = await freezer(t, () => (thawing ??= support.sleep(3300).then(thaw), true));
         const { out, code } = await way.run(`
             const client = new ddblock.FailClosed({ ...table, dynamodb: connect("${endpoint}"), acquirePeriodMs: 10 });
 
@@ -120,6 +120,7 @@ for (const ending of ["", "await client.close(); process.exit();"])
             ${ending}`);
 
         assert.deepStrictEqual([code, /^UNAVAILABLE$/m.test(out), await way.isHeld("a")], [0, true, false], out);
+        assert.doesNotMatch(out, /is exiting/);
     });
 }
 

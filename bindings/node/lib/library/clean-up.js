@@ -4,6 +4,7 @@
 
 const { startTimer } = require("../base/real-time.js");
 const { loadAddon } = require("../native.js");
+const { checkSweeps } = require("../pool/connection.js");
 
 /* The library has no event for the end of a clean-up, so we look for it this often. In an outage it can take minutes. */
 const CHECK_MS = 100;
@@ -36,6 +37,7 @@ class CleanUp
             this.#leftMs = new Map([...this.#leftMs].filter(([store, ms]) => ms > CHECK_MS && loadAddon().isSweeping(store))
                 .map(([store, ms]) => [store, ms - CHECK_MS]));
         }
+        checkSweeps();
         this.ended = undefined;
     }
 }

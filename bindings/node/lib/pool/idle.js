@@ -21,6 +21,12 @@ class IdleList
         return this.#members.size;
     }
 
+    /** @returns {any[]} */
+    members()
+    {
+        return [...this.#members].map(reference => reference.deref()).filter(Boolean);
+    }
+
     /**
      * Returns how many members pass the test.
      * @param {(member: any) => boolean} test
@@ -28,7 +34,7 @@ class IdleList
      */
     count(test)
     {
-        return [...this.#members].map(reference => reference.deref()).filter(member => member && test(member)).length;
+        return this.members().filter(test).length;
     }
 
     has(member)
