@@ -146,3 +146,14 @@ support.together("withLock", {
         assert(tookMs < 3500, `${tookMs} ms`); /* The read would last for almost five more seconds. */
     })
 });
+
+test("with the addon, withLock works with fake timers that are numbers, as in Node.js 18", async () =>
+{
+    const ended = await support.run(`
+        require("timers").setInterval = () => 1;
+        const { FailClosed, memoryStore } = require(${JSON.stringify(support.PACKAGE)});
+
+        new FailClosed({ store: memoryStore(), acquirePeriodMs: 10 }).withLock("a", { waitMs: 60000 }, () => "done").then(console.log);`);
+
+    assert.deepStrictEqual(ended, { out: "done\n", code: 0 });
+});

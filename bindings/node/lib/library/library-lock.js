@@ -95,7 +95,8 @@ class LibraryLock
         }
         if (event === EVENT.ACQUIRED && this.#options.wantsHeartbeats && failsClosed(this.config))
         {
-            this.#unansweredCheck = setInterval(() => this.#warnIfReadDenied(), UNANSWERED_CHECK_MS).unref();
+            this.#unansweredCheck = setInterval(() => this.#warnIfReadDenied(), UNANSWERED_CHECK_MS);
+            this.#unansweredCheck.unref?.(); /* Fake timers may lack unref. */
         }
         if (event === EVENT.NOT_ACQUIRED || event === EVENT.RELEASED)
         {
@@ -174,7 +175,8 @@ class LibraryLock
             loadAddon().acquire(client, this, ...idOf(this.config), this.#options);
             if (this.#options.waitMs > 0)
             {
-                this.#unansweredCheck = setInterval(() => this.#warnIfUnanswered(), UNANSWERED_CHECK_MS).unref();
+                this.#unansweredCheck = setInterval(() => this.#warnIfUnanswered(), UNANSWERED_CHECK_MS);
+                this.#unansweredCheck.unref?.(); /* Fake timers may lack unref. */
             }
         }
         catch (error)
