@@ -192,6 +192,29 @@ for (const [name, make] of Object.entries({
         assert.deepStrictEqual(deletes.filter(sort => sort === 0), [0]);
     });
 
+    test(`${name}: a release succeeds if a late write brings the lock back before its repeated delete is checked`, async t =>
+    {
+        const id = { id: `revival of ${name}`, sort: 0 };
+        const counts = { GetItem: 0, PutItem: 0, DeleteItem: 0 };
+        let put;
+        const { env } = await tap(t, support.ENDPOINT, async (operation, parameters, send) =>
+        {
+            const reply = await send(parameters);
+            const step = `${operation} ${++counts[operation]}`;
+
+            put ??= operation === "PutItem" ? () => send(parameters) : undefined;
+            if (step === "DeleteItem 2")
+            {
+                await put();
+            }
+            return step === "DeleteItem 1" ? null : reply;
+        });
+        const client = new bare.FailClosed({ ...TABLE, dynamodb: make(env.AWS_ENDPOINT_URL_DYNAMODB, 2), acquirePeriodMs: 1 });
+
+        await client.withLock(id, () => {});
+        assert.strictEqual(await support.item("locks", id), undefined);
+    });
+
     test(`${name}: a client reads once before its first fail-closed write, and so finds that the table lacks its sort key`, async t =>
     {
         const sent = [];
