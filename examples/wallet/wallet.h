@@ -1,5 +1,7 @@
 /* wallet.h - reads a wallet and commits a payment, exactly once. pay.c and service.c each include
  * this file, and docs/c/commits.md explains it. */
+#pragma once
+
 #include <ddblock/ddblock.h>
 #include <inttypes.h>
 #include <stdio.h>
