@@ -17,6 +17,7 @@ struct wait_list {
 
 static struct task *task_of(struct list_link *link)
 {
+    assert(link != NULL); /* a wait list is never empty */
     return LIST_ELEMENT(link, struct task, in_wait_list);
 }
 
