@@ -132,14 +132,14 @@ static const uint8_t *find_header_end(struct bytes line)
     for (size_t i = 0; i < line.size; i++) {
         struct bytes rest = bytes_from(line.data + i + 1, line.size - i - 1);
 
+        if (line.data[i] == '\r' && last != NULL) {
+            return NULL; /* A file whose lines end with CR alone must not pass for one header. */
+        }
         if (line.data[i] != ']') {
             continue;
         }
         if (trim(rest).size == 0 || is_comment(trim(rest).data[0])) {
             return line.data + i;
-        }
-        if (memchr(rest.data, '\r', rest.size) != NULL) {
-            return NULL; /* A file whose lines end with CR alone must not pass for one header. */
         }
         last = line.data + i;
     }
