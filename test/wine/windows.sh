@@ -12,13 +12,17 @@ export WINEDLLOVERRIDES='mscoree,mshtml=;winemenubuilder.exe,winedbg.exe=d' # no
 programs=Z:${directory//\//\\}\\windows
 export WINEPATH="${WINEPATH:+$WINEPATH;}$programs;$programs\\Library\\bin"
 
+# Debian's Wine 8 has no preloader to reserve the fixed addresses of Windows. With a random memory layout, a program now
+# and then fails to start ("failed to map the shared user data"). Children inherit this setting (personality(2)).
+wine=(setarch "$(uname -m)" --addr-no-randomize wine)
+
 # Under Wine 8, Python cannot write to a file of Linux (WinError 6), and Node.js cannot write to a pipe (EBADF). Wine's
 # services would keep a pipe open too, if they started with this program.
 if [[ ${1##*/} == python* ]]; then
-    wine cmd /c exit </dev/null >/dev/null 2>&1
-    true | wine "$@" 2>&1 | sed --unbuffered 's/\r$//'
+    "${wine[@]}" cmd /c exit </dev/null >/dev/null 2>&1
+    true | "${wine[@]}" "$@" 2>&1 | sed --unbuffered 's/\r$//'
 else
     output=$(mktemp)
     trap 'sed "s/\r$//" "$output"; rm "$output"' EXIT
-    wine "$@" </dev/null >"$output" 2>&1
+    "${wine[@]}" "$@" </dev/null >"$output" 2>&1
 fi
