@@ -14,20 +14,11 @@ if(CMAKE_CXX_COMPILER)
     target_link_libraries(example_first_lock_cpp PRIVATE ddblock_static)
 endif()
 if(DDBLOCK_TESTS)
-    add_executable(docs_commit ${PROJECT_SOURCE_DIR}/test/docs/commit.c)
+    add_executable(docs_commit ${PROJECT_SOURCE_DIR}/test/release/docs/commit.c)
     target_link_libraries(docs_commit PRIVATE ddblock_static)
-    new_test(example_first_lock_in_file
-             sh -c "rm -f locks locks-* && \"$1\" && \"$1\"" sh $<TARGET_FILE:example_first_lock_in_file>)
-    set_tests_properties(example_first_lock_in_file PROPERTIES PASS_REGULAR_EXPRESSION "step 3, token 2")
-    if(TARGET example_first_lock_cpp)
-        new_test(example_first_lock_cpp
-                 sh -c "rm -f first_lock_cpp.db* && \"$1\" first_lock_cpp.db deploy && \"$1\" first_lock_cpp.db deploy"
-                 sh $<TARGET_FILE:example_first_lock_cpp>)
-        set_tests_properties(example_first_lock_cpp PROPERTIES PASS_REGULAR_EXPRESSION "step 3, token 2")
-    endif()
 endif()
 
-# Workers that share shards. test/shards links the same objects with another work.c.
+# Workers that share shards. test/docs/shards links the same objects with another work.c.
 add_library(example_shards_objects OBJECT
             shards/main.c shards/membership.c shards/pending.c shards/plan.c shards/wanted_lock.c
             shards/worker.c)
@@ -35,7 +26,7 @@ target_link_libraries(example_shards_objects PUBLIC ddblock_static)
 add_executable(example_shards shards/work.c)
 target_link_libraries(example_shards PRIVATE example_shards_objects)
 if(DDBLOCK_TESTS)
-    add_executable(shards_recording ${PROJECT_SOURCE_DIR}/test/shards/recording_work.c)
+    add_executable(shards_recording ${PROJECT_SOURCE_DIR}/test/docs/shards/recording_work.c)
     target_include_directories(shards_recording PRIVATE shards)
     target_link_libraries(shards_recording PRIVATE example_shards_objects)
 endif()
@@ -52,9 +43,7 @@ function(add_loop name)
     endif()
     add_executable(example_${name} ${sources})
     target_link_libraries(example_${name} PRIVATE ddblock_static ${ARGN})
-    if(DDBLOCK_TESTS)
-        new_suite(example_${name} ${PROJECT_SOURCE_DIR}/test/docs/loops.bats EXAMPLE=$<TARGET_FILE:example_${name}>)
-    endif()
+    set(loops ${loops} ${name} PARENT_SCOPE) # for test/docs
 endfunction()
 add_loop(poll)
 if(CMAKE_CXX_COMPILER)

@@ -1,6 +1,6 @@
 /* lock.pml - the lock protocol of docs/protocol.md, for the model checker Spin.
  *
- * README.md says what is modelled; scripts/model runs it. */
+ * README.md says what is modelled; model/check.sh runs it. */
 #include "parameters.pml"
 #include "moves.pml"
 #include "trace.pml"

@@ -1,6 +1,6 @@
 /* moves.pml - the states of a client, and every move between them.
  *
- * Named as in src/core/state.h. scripts/model compares the pairs with the table in
+ * Named as in src/core/state.h. model/check.sh compares the pairs with the table in
  * src/core/states.c, and the runs print which of them they made. */
 
 #define IDLE 0

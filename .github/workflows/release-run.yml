@@ -14,4 +14,4 @@ jobs:
     name: Parts
     uses: $/.github/workflows/ci.yml
     with:
-      parts: '["analyzers", "quick", "deferred", "long", "fuzz", "last-release"]'
+      parts: '["analyzers", "rounds", "slow", "fuzz"]'

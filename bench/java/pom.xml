@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- pom.xml - builds the Java client's part in the benchmarks: mvn -f bench/java/pom.xml compile puts
-     the class and the jars that it needs into build/java. scripts/bench runs it. The long tests use the same jars. -->
+     the class and the jars that it needs into build/java. scripts/bench runs it. The tests in test/release use the same jars. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>ddblock</groupId>

@@ -21,7 +21,7 @@ const path = require("path");
 const readline = require("readline");
 
 const ROOT = path.join(__dirname, "..", "..");
-const MODULES = path.join(ROOT, "test", "npm", "node_modules");
+const MODULES = path.join(ROOT, "test/support/npm/node_modules");
 const PACKAGE = process.env.BENCH_PACKAGE ?? "npm";
 const AT_ONCE = 100; /* acquisitions */
 const [PLACE, WHAT, ...ARGUMENTS] = process.argv.slice(2);

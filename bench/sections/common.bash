@@ -110,7 +110,7 @@ calculate() {
 }
 
 has_npm() {
-    has_command node && [ -e test/npm/node_modules/dynamodb-lock-client ]
+    has_command node && [ -e test/support/npm/node_modules/dynamodb-lock-client ]
 }
 
 # The clients for Java, Go and Rust are downloaded and built by scripts/bench, and only there.

@@ -1,6 +1,6 @@
 # The target ddblock_node makes this build directory a package that require() can load. For the tests, it uses the
 # shared library of the same build; for scripts/release, everything is linked in. Users who compile get their addon
-# from the Makefile, which test/bindings/package.bats tests.
+# from the Makefile, which test/release/install/package.bats tests.
 find_program(NODE node)
 if(NODE)
     file(REAL_PATH ${NODE} node_file)

@@ -1,10 +1,10 @@
 # completion.bash - what the suites of completion share.
 # shellcheck disable=SC2016,SC2034 # the shells of the tests expand, and the suites use the variables
 
-load helpers
-load terminal
+load "${BASH_SOURCE[0]%/*}/helpers"
+load "${BASH_SOURCE[0]%/*}/terminal"
 
-COMPLETIONS=$ROOT/completions
+COMPLETIONS=$ROOT/cli/completions
 
 setup() {
     use_file

@@ -118,7 +118,7 @@ is_listed_as() {
     local started
     started=$(unix_ms)
     ddblock pause --create --for 4s "$LOCK"
-    cd "$ROOT/test/npm"
+    cd "$ROOT/test/support/npm"
     node -e '
         const [endpoint, lockTable, name] = process.argv.slice(1);
         const { DynamoDB } = require("aws-sdk");

@@ -1,5 +1,5 @@
 # run_failure.bats - the lock covers what a failed command has left running.
-# What the rules decide is in test/supervisor/, and the limit of a scheduled run in run_patience.bats.
+# What the rules decide is in test/unit/supervisor/, and the limit of a scheduled run in run_patience.bats.
 # shellcheck disable=SC2016 # the inner shells expand
 
 load helpers

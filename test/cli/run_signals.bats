@@ -1,5 +1,5 @@
 # run_signals.bats - signals and --max-hold reach all of a real job, and the lock is kept until it is gone.
-# What the rules decide is in test/supervisor/.
+# What the rules decide is in test/unit/supervisor/.
 # shellcheck disable=SC2016 # the inner shells expand
 
 load helpers

@@ -1,6 +1,6 @@
 # schedule.bash - what the suites of "run --schedule" share. January 7, 2030 is a Monday.
 
-load helpers
+load "${BASH_SOURCE[0]%/*}/helpers"
 
 WEEKDAYS='0 3 * * 1-5'
 

@@ -85,7 +85,7 @@ field() {
 }
 
 npm_module() {
-    [ -e "$ROOT/test/npm/node_modules/$1" ] || skip "the npm packages of test/npm are not installed"
+    [ -e "$ROOT/test/support/npm/node_modules/$1" ] || skip "the npm packages of test/support/npm are not installed"
 }
 
 @test "template iam: a policy" {
@@ -138,7 +138,7 @@ npm_module() {
                 table.deletion_protection_enabled, table.point_in_time_recovery[0].enabled,
                 JSON.stringify(table.tags));
             process.exit(0); /* its worker would keep the process */
-        });' "$ROOT/test/npm/node_modules/@cdktf/hcl2json" <<<"$output")" = \
+        });' "$ROOT/test/support/npm/node_modules/@cdktf/hcl2json" <<<"$output")" = \
         'locks PAY_PER_REQUEST id s id:S,s:N true true {"a":"$${b}%%{c}\""}' ]
 }
 

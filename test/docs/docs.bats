@@ -153,10 +153,10 @@ in_texts() {
     diff /dev/null "$BATS_TEST_TMPDIR/found"
 }
 
-@test "no link is dead, and every test that is named exists" {
+@test "no link is dead" {
     # shellcheck disable=SC2016
     in_texts '
-        function plain(path) { while (sub(/[^\/.][^\/]*\/\.\.\//, "", path)); return path }
+        function plain(path) { while (sub(/[^\/]*[^\/.]\/\.\.\//, "", path)); return path }
         /^```/ { in_code = !in_code }
         in_code && /\[&?\]\(/ { next } # a lambda in C++
         /^#+ / {
@@ -168,10 +168,6 @@ in_texts() {
             for (rest = $0; match(rest, /\]\([^):]+\)/); rest = substr(rest, RSTART + RLENGTH)) {
                 link = substr(rest, RSTART + 2, RLENGTH - 3)
                 links[link ~ /^#/ ? FILENAME link : plain(directory link)] = FILENAME
-            }
-            if (match($0, /build\/dev\/test\/[a-z_]+_test/)) {
-                name = substr($0, RSTART + 10, RLENGTH - 10); sub(/_/, "/", name)
-                links[name ".c"] = FILENAME
             }
         }
         END {
@@ -202,42 +198,13 @@ in_texts() {
 @test "the changelog has one version, and its archive has every earlier one" {
     cd "$ROOT"
     [ "$(grep -c '^## ' CHANGELOG.md)" -eq 1 ]
-    diff <(sed -n 's/^## \[\([0-9.]*\)\].*/\1/p' CHANGELOG.md CHANGELOG-ARCHIVE.md) \
+    diff <(sed -n 's/^## \[\([0-9.]*\)\].*/\1/p' CHANGELOG.md docs/upgrading.md) \
         <(sed -n 's/^ddblock (\([0-9.]*\)-.*/\1/p' debian/changelog | uniq)
 }
 
 @test "the picture of the machine has its states" {
     diff <(sed -nE 's/^ *\[STATE_[A-Z_]+\] = "(.*)",/\1/p' "$ROOT/src/core/states.c" | sort) \
         <(sed -nE 's/.*class="on">(.*)<.text>/\1/p' "$ROOT/docs/machine.svg" | sort)
-}
-
-@test "every block is run by a test that test/docs/blocks names" {
-    # shellcheck disable=SC2016
-    in_texts '
-        FNR == NR {
-            if (/^#/) next
-            if ($1 != "picture" && system("test -e " $1)) print "no such test: " $1
-            text = $2; sub(/^[^ ]+ +[^ ]+ */, "")
-            if (/^\(all [0-9]+\)$/) { counted[text]; counts[text " " $2 + 0] }
-            else if ($0 == "") print "neither a beginning nor a number: " text
-            else listed[text " " $0]
-            next
-        }
-        FNR == 1 { is_generated = /^<!-- Generated/ }
-        is_generated { next }
-        /^```/ { inside = !inside; first = inside; next }
-        first {
-            first = 0; sub(/^ */, ""); blocks[FILENAME]++
-            if (FILENAME in counted) next
-            for (begins in listed) if (index(FILENAME " " $0, begins) == 1) next
-            print "not listed: " FILENAME " " $0
-        }
-        END {
-            for (entry in counts) {
-                split(entry, part, " ")
-                if (blocks[part[1]] != part[2]) print part[1] " has " blocks[part[1]] + 0 " blocks, and its test is listed for " part[2]
-            }
-        }' test/docs/blocks
 }
 
 # named PATTERN: what the texts about AWS name that is like that.

@@ -2,7 +2,7 @@
 # from_npm.bats - follows docs/node/migrating.md on the README's emulator.
 
 load helpers
-load ../bindings/node.bash
+load ../release/install/node.bash
 
 PAGE=docs/node/migrating.md
 
@@ -15,7 +15,7 @@ setup() {
     export AWS_SDK_JS_SUPPRESS_MAINTENANCE_MODE_MESSAGE=1
     mkdir node_modules
     ln -s "$DDBLOCK_NODE_PACKAGE" node_modules/ddblock
-    ln -s "$ROOT"/test/npm/node_modules/{aws-sdk,dynamodb-lock-client} node_modules/
+    ln -s "$ROOT"/test/support/npm/node_modules/{aws-sdk,dynamodb-lock-client} node_modules/
 }
 
 teardown() {

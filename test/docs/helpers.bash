@@ -1,6 +1,6 @@
 # helpers.bash - what the tests of the documents share: no configuration but what a test sets.
 
-load ../support/common
+load "${BASH_SOURCE[0]%/*}/../support/common"
 
 WAIT_LIMIT_S=60 # the manual has real leases
 

@@ -1,2 +1,3 @@
-add_suites()
-set_tests_properties(${suites} PROPERTIES RESOURCE_LOCK interop) # one at a time: they start many processes
+set(test_seconds 90)
+add_tests()
+one_at_a_time(interop ${suites}) # they start many processes

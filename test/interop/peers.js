@@ -13,7 +13,7 @@
 
 const path = require("path");
 
-const MODULES = path.join(__dirname, "..", "npm", "node_modules");
+const MODULES = path.join(__dirname, "../support/npm/node_modules");
 process.env.AWS_SDK_JS_SUPPRESS_MAINTENANCE_MODE_MESSAGE = "1";
 const AWS = require(path.join(MODULES, "aws-sdk"));
 const LockClient = require(path.join(MODULES, "dynamodb-lock-client"));

@@ -71,7 +71,7 @@ void hang_report(const char *what)
 
     reporting = true;
     if (sanitizer_log_to != NULL) {
-        sanitizer_log_to("stderr"); /* scripts/run_tests.sh would send the stacks to a file */
+        sanitizer_log_to("stderr"); /* scripts/lib/run_tests.sh would send the stacks to a file */
     }
     (void)getrlimit(RLIMIT_NOFILE, &files); /* the test may have used up its descriptors */
     files.rlim_cur = files.rlim_max;

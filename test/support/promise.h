@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define BROKEN_PROMISE "BROKEN PROMISE: " /* scripts/run_tests.sh looks for it */
+#define BROKEN_PROMISE "BROKEN PROMISE: " /* scripts/lib/run_tests.sh looks for it */
 
 /* Unlike cmocka's assertions, this works in any thread, and leaves the test's files in place. */
 #define assert_promise(condition)                                                                  \

@@ -3,7 +3,7 @@
 
 const assert = require("assert");
 
-const BROKEN_PROMISE = "BROKEN PROMISE"; /* scripts/run_tests.sh looks for it */
+const BROKEN_PROMISE = "BROKEN PROMISE"; /* scripts/lib/run_tests.sh looks for it */
 
 /** @param {boolean} isKept @param {string} otherwise what has happened if it is not */
 function assertPromise(isKept, otherwise)

@@ -21,10 +21,9 @@
 const fs = require("fs");
 const http = require("http");
 const https = require("https");
-const path = require("path");
 const readline = require("readline");
 
-const aws4 = require(path.join(__dirname, "..", "npm", "node_modules", "aws4"));
+const aws4 = require("./npm/node_modules/aws4");
 
 const PREFIX = "com.amazonaws.dynamodb.v20120810#";
 const SIGNED = ["content-type", "host", "x-amz-date", "x-amz-target"];

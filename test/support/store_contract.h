@@ -1,5 +1,5 @@
-/* store_contract.h - for the tests of what every store must do, test/store/contract_*.c, which run
- * on any of them. */
+/* store_contract.h - for the tests of what every store must do, test/library/store/contract_*.c,
+ * which run on any of them. */
 #ifndef TEST_SUPPORT_STORE_CONTRACT_H
 #define TEST_SUPPORT_STORE_CONTRACT_H
 

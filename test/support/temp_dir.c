@@ -9,7 +9,7 @@
 
 void temp_dir_make(struct temp_dir *dir)
 {
-    const char *parent = getenv("DDBLOCK_TEST_TMPDIR"); /* scripts/run_tests.sh chooses it */
+    const char *parent = getenv("DDBLOCK_TEST_TMPDIR"); /* scripts/lib/run_tests.sh chooses it */
 
     snprintf(dir->path, sizeof(dir->path), "%s/ddblock-test-XXXXXX",
              parent != NULL ? parent : "/tmp");

@@ -1,7 +1,12 @@
-add_c_tests(LABEL offline)
-set_property(TEST unit_cli_schedule_cronsim_test PROPERTY LABELS "") # it needs a Python package
-list(FILTER c_tests INCLUDE REGEX "^unit_cli_")
-link_with_tool(${c_tests})
+set(test_labels offline)
+add_tests()
+set(tool_programs ${programs})
+list(FILTER tool_programs INCLUDE REGEX "^unit_cli_")
+link_with_tool(${tool_programs})
+
+# ThreadSanitizer runs the tests of the modules that have threads.
+file(GLOB_RECURSE threaded RELATIVE ${PROJECT_SOURCE_DIR} aws/*_test.c base/*_test.c net/*_test.c store/*_test.c wire/json_path_test.c)
+set_property(TEST ${threaded} APPEND PROPERTY LABELS threads)
 
 wrap(unit_aws_session_test clock_gettime)
 wrap(unit_base_turnstile_test pthread_cond_timedwait)
@@ -25,11 +30,3 @@ foreach(test attempts operations readers several_locks waits)
     wrap(unit_store_dynamodb_exchange_${test}_test
          clock_now clock_wall_ms random_fill http_curl_open malloc calloc realloc strdup)
 endforeach()
-
-foreach(check includes symbols features headers addon)
-    new_test(layering_${check}
-             ${CMAKE_CURRENT_SOURCE_DIR}/layering.sh ${check} ${PROJECT_SOURCE_DIR})
-endforeach()
-new_test(layering_exports
-         ${CMAKE_CURRENT_SOURCE_DIR}/layering.sh exports $<TARGET_FILE:ddblock>)
-set_tests_properties(layering_exports PROPERTIES LABELS offline)

@@ -1,5 +1,5 @@
 /* commit-fallback.test.js - commits without the addon through real SDK clients, and commits under fake timers.
- * test/own_client/commits_test.js has the rules, and sdks.test.js other releases of the SDKs. */
+ * test/sim/node/commits_test.js has the rules, and sdks.test.js other releases of the SDKs. */
 "use strict";
 
 const assert = require("assert");

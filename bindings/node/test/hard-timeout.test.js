@@ -1,5 +1,5 @@
 /* hard-timeout.test.js - hardTimeoutMs against an emulator. A reply is held back until the call has ended, so a call that
- * waited for it would fail by its status, not by a measured time. test/own_client has the exact times without the addon. */
+ * waited for it would fail by its status, not by a measured time. test/sim/node has the exact times without the addon. */
 "use strict";
 
 const assert = require("assert");

@@ -16,7 +16,7 @@ const test = require("node:test");
 const { SECRET_KEY } = require("./secret-watch.js");
 
 const ROOT = path.join(__dirname, "..", "..", "..");
-const MODULES = path.join(ROOT, "test", "npm", "node_modules");
+const MODULES = path.join(ROOT, "test/support/npm/node_modules");
 
 require("../../../test/support/environment.js").useTestEnvironment();
 process.env.AWS_SDK_JS_SUPPRESS_MAINTENANCE_MODE_MESSAGE = "1";

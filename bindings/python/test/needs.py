@@ -37,7 +37,7 @@ def _unmet(mark: pytest.Mark) -> str | None:
 
 
 class LeaveOut:
-    """A plugin of pytest. scripts/run_tests.sh reads its lines."""
+    """A plugin of pytest. scripts/lib/run_tests.sh reads its lines."""
 
     def __init__(self) -> None:
         self.left_out: dict[pytest.Item, str] = {}

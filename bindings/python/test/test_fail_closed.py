@@ -1,5 +1,7 @@
 """Fail-closed locks, which stay held if their release fails."""
 
+# Run this file on the portable build too.
+
 import asyncio
 import logging
 import math

@@ -1,5 +1,7 @@
 """A store keeps its region, its source of credentials and its account after close() and a fork."""
 
+# Run this file on the portable build too.
+
 import pytest
 from aws_files import command, configure, keys
 from aws_services import ASSUMED, in_seconds, reply_to

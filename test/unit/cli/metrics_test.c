@@ -126,8 +126,12 @@ static bool has_name(const char *text, const char *name, size_t size)
 TEST(what_is_named_is_exported)
 {
     static const char *const files[] = {
-        "templates/alarms.yml", "templates/grafana-dashboard.json", "test/docs/alarms_test.yml",
-        "man/ddblock-run.1",    "docs/operations/monitoring.md",    "man/ddblock-monitoring.7",
+        "templates/alarms.yml",
+        "templates/grafana-dashboard.json",
+        "test/release/docs/alarms_test.yml",
+        "man/ddblock-run.1",
+        "docs/operations/monitoring.md",
+        "man/ddblock-monitoring.7",
     };
     char *metrics = exported();
     char *header = read_source("include/ddblock/metrics.h"); /* documents name functions, too */

@@ -1,6 +1,7 @@
 /* replaced_lock_test.c - wherever a command looks at a lock and acts on it later, it leaves a
  * successor alone, even one with the same owner. Each such place needs a row here. The commands run
- * on a lock file; the contract in test/store checks that a table has the same conditions. */
+ * on a lock file; the contract in test/library/store checks that a table has the same conditions.
+ */
 #include "support/testing.h"
 
 #include <fcntl.h>

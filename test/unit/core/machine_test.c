@@ -1,4 +1,4 @@
-/* machine_test.c - what the machine of a lock reports about itself; test/trace tests what it
+/* machine_test.c - what the machine of a lock reports about itself; test/unit/trace tests what it
  * does. */
 #include "support/testing.h"
 
@@ -40,7 +40,7 @@ TEST(an_export_of_another_boot_waits_for_its_ghosts_anew)
 }
 
 /* Beside its id, its line, and its places in the heap of timers and the table of lines, which are
- * about 216 bytes: test/engine/many_test.c counts the whole. */
+ * about 216 bytes: test/library/engine/many_test.c counts the whole. */
 TEST(a_lock_that_is_just_held_is_small)
 {
     assert_true(sizeof(struct ddblock_lock) + sizeof(struct lock_task) + machine_size() <=

@@ -1,5 +1,5 @@
 /* fake_resolver.h - replaces getaddrinfo() in the test that includes this file. Each lookup hangs
- * until the test ends it. test/aws/network_test.js uses the real resolver. */
+ * until the test ends it. test/release/cli/network_test.js uses the real resolver. */
 #ifndef TEST_UNIT_NET_FAKE_RESOLVER_H
 #define TEST_UNIT_NET_FAKE_RESOLVER_H
 

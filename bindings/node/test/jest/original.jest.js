@@ -3,7 +3,7 @@
 
 const path = require("path");
 
-const NPM_PACKAGE = path.join(__dirname, "../../../../test/npm/node_modules/dynamodb-lock-client");
+const NPM_PACKAGE = path.join(__dirname, "../../../../test/support/npm/node_modules/dynamodb-lock-client");
 
 jest.doMock(path.join(NPM_PACKAGE, "index.js"), () => require(process.env.DDBLOCK_NODE_PACKAGE));
 require(path.join(NPM_PACKAGE, "index.test.js"));

@@ -1,8 +1,0 @@
-#!/usr/bin/env bats
-# fleet.bats - a few scheduled times of the profile fleet.
-
-load helpers
-
-@test "servers with the same crontab line: one success for each scheduled time" {
-    breaks_no_promise fleet --minutes 0.5 --servers 8
-}

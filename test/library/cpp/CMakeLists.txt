@@ -1,0 +1,6 @@
+add_compile_options(-Werror)
+add_tests()
+if(CMAKE_CXX_COMPILER)
+    wrap(library_cpp_hpp_request_test ddblock_client_request ddblock_commit_all ddblock_lock_commit ddblock_reply_free)
+    wrap(library_cpp_hpp_release_test ddblock_release_within)
+endif()

@@ -1,0 +1,1 @@
+# These suites need a real systemd, so systemd.sh runs them.

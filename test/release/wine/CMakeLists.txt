@@ -1,0 +1,1 @@
+# These suites need Wine, so wine.sh runs them.

@@ -1,2 +1,0 @@
-add_c_tests(LABEL offline WITH *.c)
-link_with_tool(${c_tests})

@@ -1,0 +1,2 @@
+add_tests(WITH *.c)
+link_with_tool(${programs})
