@@ -112,7 +112,7 @@ struct duration pace_poll_until_woken(struct duration poll, struct duration wait
 
 /* Returns for how long we reckon that a request without a reply may still be applied: five minutes,
  * with a margin that also allows for our own clock running fast. That is no guarantee. DynamoDB
- * accepts a signature for 15 minutes (test/README.md has the source), so a very late ghost
+ * accepts a signature for 15 minutes (see test/release/README.md), so a very late ghost
  * can outlast the sweeps. */
 struct duration pace_ghost_life(const struct machine_config *config)
 {

@@ -73,7 +73,7 @@ check_soname() {
         $breaks || die 'no layout has changed since the last release, so the library must keep its soname'
     elif $breaks; then
         cat "$dir/changes"
-        die 'this breaks programs that were built with the last release: undo it, or raise the soname (CONTRIBUTING.md)'
+        die 'this breaks programs that were built with the last release: undo it, or raise the soname (.github/EXTENDING.md)'
     fi
 }
 

@@ -125,10 +125,10 @@ setup() {
     [[ $output == *'keys from the credential_process of the profile "locks"'* ]]
 }
 
-@test "test/README.md: the commands of the simulator" {
+@test "test/sim/README.md: the commands of the simulator" {
     local command
-    [ -e "$ROOT/build/release/ddblock-sim" ] || skip 'there is no release build: cmake --preset release'
-    block test/README.md 'ddblock-sim' | sed -n 's/seeds [0-9]*/seeds 100/; s/ *#.*//; s/^build/&/p' >commands
+    [ -e "$ROOT/build/release/ddblock-sim" ] || skip 'the simulator is not built: see test/sim/README.md'
+    block test/sim/README.md 'ddblock-sim' | sed -n 's/seeds [0-9]*/seeds 100/; s/ *#.*//; s/^build/&/p' >commands
     [ "$(grep -c . commands)" -eq 4 ]
     cd "$ROOT"
     while IFS= read -r command; do
@@ -137,8 +137,8 @@ setup() {
     done <"$BATS_TEST_TMPDIR/commands"
 }
 
-@test "test/README.md: the commands of the simulator for Node.js" {
-    block test/README.md 'own_client/simulate.js' | sed 's/20000/20/' >commands
+@test "test/sim/README.md: the commands of the simulator for Node.js" {
+    block test/sim/README.md 'sim/node/simulate.js' | sed 's/20000/20/' >commands
     cd "$ROOT"
     run -0 bash -e "$BATS_TEST_TMPDIR/commands"
     [[ $output == *'0 of 20 seeds broke a promise'*'ms: P starts'* ]]

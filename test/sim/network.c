@@ -131,7 +131,7 @@ static void in_doubt(struct message *message)
 
 /* The copy arrives at any time. But the copy of a fail-closed acquisition arrives with its
  * original, and true is returned. If it arrived after its original was answered, nothing in the
- * protocol could notice it (test/README.md, "What the simulator does not cover"). */
+ * protocol could notice it (test/sim/README.md, "What the simulator does not cover"). */
 static bool double_up(struct world *world, const struct message *message, int64_t delay_ns)
 {
     bool closed = message->request.kind == REQUEST_ACQUIRE_CLOSED ||

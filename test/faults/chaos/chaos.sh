@@ -16,7 +16,7 @@
 #     fleet    twenty servers with the same --schedule, under mild faults: each time must have one success
 #
 # It ends with a report. That, a picture of the most eventful seconds (timeline.svg) and the whole history are in
-# build/chaos. test/README.md lists what is judged.
+# build/chaos. test/faults/README.md lists what is judged.
 set -euo pipefail
 CDPATH='' cd "$(dirname "$0")/../../.."
 . scripts/lib/lib.sh
