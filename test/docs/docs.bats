@@ -176,6 +176,11 @@ in_texts() {
         }'
 }
 
+@test "docs/reference is up to date" {
+    command -v mandoc >/dev/null && command -v doxygen >/dev/null || skip "it needs mandoc and Doxygen"
+    "$ROOT/scripts/reference" --check
+}
+
 @test "the pages that the sources name exist" {
     cd "$ROOT"
     run -0 grep -rohIP --exclude-dir={node_modules,build} '(?<![\w/])docs/[a-z0-9/.-]+\.md' src cli bindings include man templates scripts examples

@@ -53,11 +53,6 @@ same() {
     [ -z "$output" ]
 }
 
-@test "docs/reference is up to date" {
-    command -v mandoc >/dev/null && command -v doxygen >/dev/null || skip "it needs mandoc and Doxygen"
-    "$ROOT/scripts/reference" --check
-}
-
 @test "the pages have the very words that the help prints for an option" {
     command -v mandoc >/dev/null || skip "no mandoc to look at the pages with"
     local words='after taking over from a dead holder, wait this long before starting'
