@@ -62,6 +62,11 @@ last_release() {
     sed -n 's/^set(last_release \([0-9a-f]*\)).*/\1/p' test/release/previous/CMakeLists.txt
 }
 
+# Prints the number in the library's soname, which is also in the name of its Debian package.
+soversion() {
+    sed -n 's/^set(soversion \([0-9]*\)).*/\1/p' src/CMakeLists.txt
+}
+
 # forget_stale_configuration DIR: CMake remembers the place of the sources, and the tools and libraries that it found. If
 # the clone has moved, or those tools have changed since the last run, this makes it look again.
 forget_stale_configuration() {

@@ -22,6 +22,11 @@ RELEASE_BUILD=${DDBLOCK_RELEASE%/cli/ddblock}
 # The library that sets the wall clock ahead, within a build.
 WALL_CLOCK=test/chaos/libchaos_wall_clock.so
 
+# Prints the number in the library's soname.
+soversion() {
+    sed -n 's/^set(soversion \([0-9]*\)).*/\1/p' "$ROOT/src/CMakeLists.txt"
+}
+
 # use_home DIRECTORY: the AWS files and the saved state are in their usual places there.
 use_home() {
     export HOME=$1

@@ -47,7 +47,7 @@ installs_for_node() {
 @test "the Debian packages" {
     [ "$(uname -m)" = x86_64 ] || skip 'a release has them only for x86-64'
     run -0 follow 'the Debian packages'
-    [ "$(grep -cE '^Inst (ddblock|libddblock2|libddblock-dev) ' <<<"$output")" -eq 3 ]
+    [ "$(grep -cE "^Inst (ddblock|libddblock$(soversion)|libddblock-dev) " <<<"$output")" -eq 3 ]
 }
 
 @test "the wheel" {

@@ -43,7 +43,7 @@ compile() {
 shared() {
     # shellcheck disable=SC2046
     compile "$2" "$1" $(pkg-config --libs ddblock)
-    ldd ./first_lock | grep -q libddblock.so.2
+    ldd ./first_lock | grep -qF "libddblock.so.$(soversion) "
 }
 
 archive() {
@@ -103,7 +103,7 @@ documented() {
     command=$(sed -n 's/^\$ \(cc .*pkg-config.*\)/\1/p' "$ROOT/docs/c/building.md")
     sed -n '/^```c$/,/^```$/{/^```$/q;/^```/d;p}' "$ROOT/README.md" >program.c
     bash -c "$command"
-    ldd ./program | grep -q libddblock.so.2
+    ldd ./program | grep -qF "libddblock.so.$(soversion) "
 }
 
 @test "without root, as install.md says: the shell, pkg-config and a program find the files" {
@@ -126,7 +126,7 @@ both_ways() {
     shift
     # shellcheck disable=SC2046
     "$@" $(pkg-config --cflags --libs ddblock) -o "$name"
-    ldd "./$name" | grep -q libddblock.so.2
+    ldd "./$name" | grep -qF "libddblock.so.$(soversion) "
     # shellcheck disable=SC2046
     "$@" $(pkg-config --cflags ddblock) "$PREFIX/lib/libddblock.a" \
         $(pkg-config --libs libcurl libssl libcrypto sqlite3) -pthread -o "$name"

@@ -169,7 +169,7 @@ installs() {
 
 # installs_from_source: … and then the tool holds a lock, and so does a program that pkg-config has the flags for.
 installs_from_source() {
-    passes sudo apt-get remove ddblock libddblock2 libddblock-dev
+    passes sudo apt-get remove ddblock "libddblock$(soversion)" libddblock-dev
     installs 'apt-get update'
     installs 'ddblock run --file'
     # shellcheck disable=SC2016 # for that shell
