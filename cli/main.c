@@ -186,7 +186,7 @@ int main(int argc, char **argv)
     descriptors_fill_standard();
     protect_memory();
     relocations_protect();
-    wording_install();
+    wording_install(commands);
     status = finish_output(dispatch(argc, argv));
     if (status == EXIT_SIGNAL + SIGINT) {
         events_die_of_ctrl_c();

@@ -64,7 +64,7 @@ const struct option acquire_option_table[] = {
      OPTION_OTHER(struct acquire, held, watch_process),
      .brief = "hold the lock only while this process is alive", .line_only = true},
     {"max-hold", "DURATION", "hold the lock for at most this long",
-     OPTION_DURATION(struct acquire, held.max_hold_ms),
+     OPTION_DURATION(struct acquire, held.max_hold_ms), .field = "max_hold_ms",
      .brief = "hold the lock for at most this long"},
     {"log-file", "PATH", "the log of the background process",
      OPTION_TEXT(struct acquire, held.log_file)},

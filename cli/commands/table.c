@@ -36,9 +36,10 @@ static ddblock_status add_tag(const char *flag, const char *text, void *target,
 
 const struct option table_option_table[] = {
     {"tag", "KEY=VALUE", "a tag of the table; can be repeated", .function = add_tag,
-     .line_only = true},
+     .line_only = true, .field = "tags"},
     {"deletion-protection", NULL, "the table cannot be deleted until this is turned off",
-     OPTION_SWITCH(struct table_arguments, deletion_protection), .line_only = true},
+     OPTION_SWITCH(struct table_arguments, deletion_protection), .line_only = true,
+     .field = "deletion_protection"},
     {"point-in-time-recovery", NULL,
      "back the table up continuously; a restored table\n"
      "repeats its tokens until you run \"ddblock raise\"",
@@ -50,7 +51,8 @@ const struct option table_option_table[] = {
     {"if-not-exists", NULL,
      "succeed if the table exists already and has the same\n"
      "keys (create only)",
-     OPTION_SWITCH(struct table_arguments, if_not_exists), .line_only = true},
+     OPTION_SWITCH(struct table_arguments, if_not_exists), .line_only = true,
+     .field = "if_not_exists"},
     LOCATION_TABLE_OPTIONS(struct table_arguments, location),
     OPTIONS_END,
 };

@@ -41,7 +41,7 @@ static ddblock_status parse_key(const char *flag, const char *value, void *targe
  * script. */
 const struct option store_option_table[] = {
     {"table", "NAME", "the lock table in DynamoDB", .function = set_store, .group = GROUP_STORE,
-     .brief = "the lock table in DynamoDB"},
+     .field = "lock_table", .brief = "the lock table in DynamoDB"},
     {"file", "PATH", "a lock file on this machine, instead of --table", .function = set_store,
      .group = GROUP_STORE, .brief = "a lock file on this machine, instead of --table"},
     OPTIONS_END,
@@ -51,26 +51,27 @@ const struct option aws_option_table[] = {
     {"region", "REGION",
      "the table's region; default: AWS_REGION, then\n"
      "AWS_DEFAULT_REGION, then the profile's",
-     OPTION_TEXT(struct location, region), .low = 1, .group = GROUP_AWS},
+     OPTION_TEXT(struct location, region), .low = 1, .group = GROUP_AWS, .field = "region"},
     {"profile", "NAME", "the AWS profile, for credentials and region;\ndefault: AWS_PROFILE",
-     OPTION_TEXT(struct location, profile), .low = 1, .group = GROUP_AWS},
+     OPTION_TEXT(struct location, profile), .low = 1, .group = GROUP_AWS, .field = "profile"},
     {"endpoint", "URL",
      "DynamoDB's URL; default: AWS_ENDPOINT_URL_DYNAMODB,\n"
      "then AWS_ENDPOINT_URL, then the profile's, then the\n"
      "region's own",
-     OPTION_TEXT(struct location, endpoint), .low = 1, .group = GROUP_AWS},
+     OPTION_TEXT(struct location, endpoint), .low = 1, .group = GROUP_AWS, .field = "endpoint"},
     {"ca-file", "PATH",
      "certificates to trust, as PEM; default:\n"
      "AWS_CA_BUNDLE, then the profile's, then the system's",
-     OPTION_TEXT(struct location, ca_file), .low = 1, .group = GROUP_AWS},
+     OPTION_TEXT(struct location, ca_file), .low = 1, .group = GROUP_AWS, .field = "ca_file"},
     OPTIONS_END,
 };
 
 const struct option key_option_table[] = {
     {"partition-key", "NAME[:S|N|B]", "name and type of the partition key; default id:S",
-     OPTION_OTHER(struct location, partition, parse_key), .group = GROUP_KEYS},
+     OPTION_OTHER(struct location, partition, parse_key), .group = GROUP_KEYS,
+     .field = "partition_key"},
     {"sort-key", "NAME[:S|N|B]", "name and type of the sort key; default: none",
-     OPTION_OTHER(struct location, sort, parse_key), .group = GROUP_KEYS},
+     OPTION_OTHER(struct location, sort, parse_key), .group = GROUP_KEYS, .field = "sort_key"},
     OPTIONS_END,
 };
 
@@ -135,8 +136,8 @@ static void tell_relative_file(const struct location *location)
 
 ddblock_status location_choose_kind(struct location *location, ddblock_error *error)
 {
-    static const char *const aws_options[] = {"region", "profile", "endpoint", "ca-file", NULL};
-    enum options_source aws = options_strongest_source(aws_options);
+    enum options_source aws = options_strongest_source(aws_option_table, NULL);
+    char flags[OPTION_FLAGS_SIZE];
 
     if (location->table == NULL && location->file == NULL) {
         return usage_error(error, "where are the locks? Give --table NAME or --file PATH");
@@ -147,9 +148,8 @@ ddblock_status location_choose_kind(struct location *location, ddblock_error *er
     location->kind = location->table != NULL ? LOCATION_TABLE : LOCATION_FILE;
     if (location->kind == LOCATION_FILE && aws != OPTIONS_FROM_NOWHERE &&
         aws >= options_source("file")) {
-        return usage_error(error,
-                           "--region, --profile, --endpoint and --ca-file belong to --table, "
-                           "not to --file");
+        return usage_error(error, "%s belong to --table, not to --file",
+                           option_flags(flags, aws_option_table, NULL, " and "));
     }
     tell_relative_file(location);
     return DDBLOCK_OK;

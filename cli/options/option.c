@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "output/exit.h"
 #include "values/duration.h"
 #include "values/number.h"
@@ -131,6 +132,29 @@ ddblock_status option_store(const struct option *option, const char *value, void
     return status == DDBLOCK_OK && option->function != NULL
                ? option->function(flag, value, target, error)
                : status;
+}
+
+char *option_flags(char target[OPTION_FLAGS_SIZE], const struct option *table, option_filter filter,
+                   const char *conjunction)
+{
+    const char *names[OPTIONS_MAX] = {0};
+    size_t count = 0;
+    size_t used = 0;
+
+    for (const struct option *row = table; row->name != NULL; row++) {
+        if (filter == NULL || filter(row)) {
+            assert(count < OPTIONS_MAX);
+            names[count++] = row->name;
+        }
+    }
+    target[0] = '\0';
+    for (size_t i = 0; i < count; i++) {
+        const char *separator = i + 1 < count ? ", " : conjunction;
+
+        used = text_append(target, OPTION_FLAGS_SIZE, used, "%s--%s", i > 0 ? separator : "",
+                           names[i]);
+    }
+    return target;
 }
 
 char *option_variable(char target[OPTION_NAME_SIZE], const char *name)

@@ -45,8 +45,11 @@ struct option {
     char letter;
     bool line_only; /* the option is not read from the environment or the configuration file */
     /* In lock_option_table: --fail-closed refuses the option, or ignores it if it comes from a
-     * weaker source. The message in conventions/exclusions.c names all of these. */
+     * weaker source. */
     bool fail_open_only;
+    /* The library's name for the option, such as "settle_ms". The library's messages show the flag
+     * instead (wording.c). NULL if they do not mention the option. */
+    const char *field;
 
     enum option_kind kind;
     size_t offset; /* where the value is stored in the command's struct of options */
@@ -103,6 +106,17 @@ ddblock_status option_store(const struct option *option, const char *value, void
 
 /* The buffer size for the name of an option or of its environment variable. */
 enum { OPTION_NAME_SIZE = 64 };
+
+/* Selects some rows of a table that includes no other table. NULL selects all rows. */
+typedef bool (*option_filter)(const struct option *row);
+
+/* A longer list of flags would leave little room for the rest of an error message. */
+enum { OPTION_FLAGS_SIZE = 256 };
+
+/* Lists the flags of the selected rows for a message, such as "--a, --b or --c" if the conjunction
+ * is " or ". Returns target. */
+char *option_flags(char target[OPTION_FLAGS_SIZE], const struct option *table, option_filter filter,
+                   const char *conjunction);
 
 /* Writes the name of the option's variable in the environment. Returns target. */
 char *option_variable(char target[OPTION_NAME_SIZE], const char *name);

@@ -218,14 +218,14 @@ enum options_source options_source(const char *name)
     return option != NULL ? origins[option - list.rows].source : OPTIONS_FROM_NOWHERE;
 }
 
-enum options_source options_strongest_source(const char *const *names)
+enum options_source options_strongest_source(const struct option *table, option_filter filter)
 {
     enum options_source strongest = OPTIONS_FROM_NOWHERE;
 
-    for (; *names != NULL; names++) {
-        enum options_source source = options_source(*names);
-
-        strongest = source > strongest ? source : strongest;
+    for (const struct option *row = table; row->name != NULL; row++) {
+        if ((filter == NULL || filter(row)) && options_source(row->name) > strongest) {
+            strongest = options_source(row->name);
+        }
     }
     return strongest;
 }

@@ -51,8 +51,8 @@ ddblock_status options_parse_before_command(struct options *options, const struc
  * to "no" counts as not given. */
 enum options_source options_source(const char *name);
 
-/* The strongest source of several options. The names end with NULL. */
-enum options_source options_strongest_source(const char *const *names);
+/* The strongest source among the selected rows of the table. */
+enum options_source options_strongest_source(const struct option *table, option_filter filter);
 
 /* Reports an error about the option that was parsed last, and says where it was given. Returns
  * EXIT_USAGE for an option on the command line, and otherwise EXIT_CONFIGURATION. */
