@@ -15,30 +15,38 @@ enum {
 /* These waits take real time, which a busy machine stretches. So their limits are checked too. */
 static _Thread_local struct duration longest_wait;
 
-bool __real_call_wait(struct engine *engine, struct list *list, struct instant until);
-bool __wrap_call_wait(struct engine *engine, struct list *list, struct instant until);
+/* These show that the wrappers see the waits that a case is about. */
+static _Thread_local bool has_awaited_heartbeat;
+static _Thread_local bool has_given_up_in_queue;
+
+bool __real_call_sleep(struct engine *engine, struct list *list, struct instant until);
+bool __wrap_call_sleep(struct engine *engine, struct list *list, struct instant until);
 bool __real_turnstile_enter(struct turnstile *turnstile, size_t limit, struct instant until,
                             struct stop *stop);
 bool __wrap_turnstile_enter(struct turnstile *turnstile, size_t limit, struct instant until,
                             struct stop *stop);
 
-bool __wrap_call_wait(struct engine *engine, struct list *list, struct instant until)
+bool __wrap_call_sleep(struct engine *engine, struct list *list, struct instant until)
 {
+    has_awaited_heartbeat = true;
     longest_wait = duration_max(longest_wait, instant_until(clock_now(), until));
-    return __real_call_wait(engine, list, until);
+    return __real_call_sleep(engine, list, until);
 }
 
 bool __wrap_turnstile_enter(struct turnstile *turnstile, size_t limit, struct instant until,
                             struct stop *stop)
 {
     longest_wait = duration_max(longest_wait, instant_until(clock_now(), until));
-    return __real_turnstile_enter(turnstile, limit, until, stop);
+    has_given_up_in_queue = !__real_turnstile_enter(turnstile, limit, until, stop);
+    return !has_given_up_in_queue;
 }
 
 /* A commit must start while half of its timeout is left. */
 static ddblock_status commit_within(int64_t timeout_ms)
 {
     longest_wait = (struct duration){0};
+    has_awaited_heartbeat = false;
+    has_given_up_in_queue = false;
     fixture.call.timeout_ms = timeout_ms;
     (void)exchange_case_call(COMMIT);
     assert_in_range(duration_to_ms(longest_wait), 0, timeout_ms / 2);
@@ -113,6 +121,7 @@ static void expect_lease_row(const struct lease_row *row, uint32_t slots)
                  ddblock_status_name(fixture.call.status), fixture.call.error.message);
     }
     assert_int_equal(fake_links.sent, row->status == DDBLOCK_OK);
+    assert_true(has_awaited_heartbeat || row->status != DDBLOCK_UNAVAILABLE);
 
     /* A request does not depend on the lock. */
     ANSWER_WITH(&SUCCESS);
@@ -292,6 +301,7 @@ TEST(a_call_that_gives_up_in_a_queue_neither_takes_nor_frees_a_place)
         (void)CALL_QUEUES[i].block();
         for (int j = 0; j < 3; j++) {
             assert_int_equal(commit_within(SHORT_MS), DDBLOCK_UNAVAILABLE);
+            assert_true(has_given_up_in_queue);
             assert_string_equal(fixture.attempts, "");
             assert_contains(fixture.call.error.message, CALL_QUEUES[i].words);
         }
