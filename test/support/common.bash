@@ -78,13 +78,28 @@ unix_ms() {
 # wait_until COMMAND…: until it succeeds. Fails once it has slept for $WAIT_LIMIT_S seconds, by default 20. The
 # command's own time is not counted, so a slow machine gets longer.
 wait_until() {
+    # bats runs a slow DEBUG trap before each command. Without -T, the functions that we call do not inherit that trap.
+    local -
+    set +T
+    poll_until "$@"
+}
+
+poll_until() {
     local tries limit_s=${WAIT_LIMIT_S:-20}
     for ((tries = 0; tries < 20 * limit_s; tries++)); do
         ! "$@" || return 0
-        sleep 0.05
+        nap 0.05
     done
     echo "not within $limit_s s: $*"
     return 1
+}
+
+# nap SECONDS: sleeps without starting a process, by reading from a FIFO to which nobody writes. The FIFO is open only
+# during the read, so no program inherits it.
+nap() {
+    local fifo=$BATS_RUN_TMPDIR/nap
+    [ -p "$fifo" ] || mkfifo "$fifo" || [ -p "$fifo" ] # another process may have made it meanwhile
+    read -r -t "$1" _ <>"$fifo" || true
 }
 
 # assert_promise COMMAND…: for a check that no slowness of the machine can make fail. Its failure is never repeated.
