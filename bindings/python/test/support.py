@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import logging
 import os
 import subprocess
@@ -45,6 +46,9 @@ def eventually(condition: Callable[[], Any]) -> Any:
 
 def break_lock(locks: ddblock.Store, name: ddblock.Name) -> None:
     """Breaks a lock whose holder lives, and whose heartbeats may therefore come in between."""
+    if locks._kind == "dynamodb" and locks.show(name).kind == "fail-open":
+        _break_item(locks._place["lock_table"].decode(), name)
+        return
 
     def broken() -> bool:
         try:
@@ -54,6 +58,31 @@ def break_lock(locks: ddblock.Store, name: ddblock.Name) -> None:
         return True
 
     eventually(broken)
+
+
+def _break_item(table: str, name: ddblock.Name) -> None:
+    """Writes what Store.break_lock() writes, but whatever the item's version.
+
+    A busy emulator may never fit a read and a conditional write between two heartbeats.
+    """
+    from gate import to_emulator  # Child processes import this file too, and need no servers.
+
+    request = {
+        "TableName": table,
+        "Key": {"id": {"S": name}},
+        "UpdateExpression": "SET leaseDurationMs = :released, guid = :guid",
+        "ConditionExpression": "leaseDurationMs > :released",
+        "ExpressionAttributeValues": {":released": {"N": "1"}, ":guid": {"B": "YnJva2Vu"}},
+    }
+    scope = "{AWS_ACCESS_KEY_ID}/20260101/{AWS_REGION}/dynamodb/aws4_request".format_map(os.environ)
+    headers = {
+        "Content-Type": "application/x-amz-json-1.0",
+        "X-Amz-Target": "DynamoDB_20120810.UpdateItem",
+        "X-Amz-Date": "20260101T000000Z",
+        "Authorization": f"AWS4-HMAC-SHA256 Credential={scope}, SignedHeaders=host, Signature=0",
+    }
+    status, reply = to_emulator(json.dumps(request).encode(), headers)
+    assert status == 200, reply
 
 
 class HungHandler(logging.Handler):
