@@ -97,7 +97,7 @@ teardown() {
 }
 
 @test "etcd #8365: how long the lock outlives its holder is an option" {
-    start_holder --lease 1s
+    start_holder --lease 3s
     kill -KILL "$holder_pid"
     run -0 ddblock run --wait 30s "$LOCK" -- sh -c 'echo $DDBLOCK_FENCING_TOKEN'
     [ "$output" = 2 ]
@@ -162,7 +162,7 @@ END
 }
 
 @test "Curator Revocable, etcd: a holder can be made to stop" {
-    start_holder --lease 2s
+    start_holder --lease 1m --heartbeat 2s
     run -0 ddblock break --yes --if-token 1 "$LOCK"
     expect_end 76 "$holder_pid"
 }

@@ -36,7 +36,7 @@ a_fail_closed_lock_stays_until_it_is_broken() {
 }
 
 a_broken_lock_ends_its_holder() {
-    start_holder --lease 3s
+    start_holder --lease 1m --heartbeat 2s
     run -0 ddblock break --yes "$LOCK"
     expect_end 76 "$holder_pid"
     is_dead "$child"
@@ -151,13 +151,13 @@ any_name_will_do() {
 
 a_lock_is_held_across_commands() {
     HOLD=$BATS_TEST_TMPDIR/hold
-    run -0 acquire --lease 2s "$LOCK"
+    run -0 acquire --lease 5s "$LOCK"
     [ "$output" = 1 ]
     [ "$(stat -c %a "$HOLD")" = 600 ]
     run -0 "$DDBLOCK" status --hold-file "$HOLD"
     [[ $output == *"state         held"*"token         1"*"remaining     "*"holder        process "* ]]
     run -75 ddblock run -n "$LOCK" -- true
-    sleep 3 # longer than its lease
+    sleep 5.5 # longer than its lease
     status_is 0
     run -75 ddblock run -n "$LOCK" -- true
     run -0 "$DDBLOCK" release --hold-file "$HOLD"

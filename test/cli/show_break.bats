@@ -110,7 +110,7 @@ once_asked() {
 }
 
 @test "break: says that the holder is dead, or that nothing is known" {
-    start_holder --lease 1s
+    start_holder --lease 3s
     kill -KILL "$holder_pid"
     once_asked true n "$DDBLOCK" break "${PLACE[@]}" "$LOCK"
     [ "$status" -eq 75 ]

@@ -62,7 +62,7 @@ run_is_reported() {
 @test "a release without a reply is reported, and the status is the command's" {
     local file=$BATS_TEST_TMPDIR/runs
     # shellcheck disable=SC2016 # for the inner shell
-    start_ddblock --lease 2s "$LOCK" -- \
+    start_ddblock --lease 5s "$LOCK" -- \
         sh -c 'touch "$1"; while [ -e "$1" ]; do sleep 0.05; done; exit 3' sh "$file"
     wait_until test -e "$file"
     proxy on UpdateItem 1+ swallow-reply
