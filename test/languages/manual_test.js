@@ -4,6 +4,7 @@
 
 const assert = require("assert");
 const { execFileSync } = require("child_process");
+const { randomBytes } = require("crypto");
 const fs = require("fs");
 const path = require("path");
 const { test } = require("node:test");
@@ -80,7 +81,7 @@ scenario("the default lease and partition key", { stores: ["table"] }, async (st
 
 scenario("the default heartbeat", { stores: ["table"] }, async (stage, language) =>
 {
-    const holder = await stage.holder(language, { lease: 6000, heartbeat: undefined });
+    const holder = await stage.holder(language, { lease: 12000, heartbeat: undefined });
     const { written_unix_ms: acquired } = await stage.show();
 
     assert.equal(defaultOf("heartbeat", language), "a third of the lease");
@@ -90,8 +91,18 @@ scenario("the default heartbeat", { stores: ["table"] }, async (stage, language)
 
 scenario("the default wait", { stores: ["table"] }, async (stage, language, other) =>
 {
-    const holder = await stage.holder(other, { lease: 3000, heartbeat: 300 });
-    const waiter = stage.start(language);
+    /* An attempt lasts as long as the holder's lease, but on a busy machine a holder could lose a short lease. So the proxy
+     * shows the waiter a lease of three seconds, and a new heartbeat in every reply. */
+    const lease = 654321;
+    const proxy = await stage.through(async (operation, parameters, send) =>
+    {
+        const { status, body } = await send(parameters);
+        const renewed = String(body).replace(/(?<="guid": ?\{"B": ?").{4}/, randomBytes(2).toString("hex"));
+
+        return { status, body: renewed.includes(`"${lease}"`) ? renewed.replace(`"${lease}"`, '"3000"') : body };
+    });
+    const holder = await stage.holder(other, { lease });
+    const waiter = stage.start(language, proxy);
 
     if (waitOf("busy lock", language) === "two attempts")
     {
