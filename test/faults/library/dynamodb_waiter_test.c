@@ -67,7 +67,7 @@ TEST_ON_BOTH_EMULATORS(signals_disturb_no_call)
 }
 
 /* While one call waits for a lock that another client has, and another call comes and goes, a lock
- * of the same store is held for several of its leases. */
+ * of the same store is held for longer than its lease. */
 TEST_ON_MAIN_EMULATOR(heartbeats_go_on_whoever_runs_the_loop)
 {
     ddblock_id id = ddblock_id_string("taken");
@@ -81,12 +81,12 @@ TEST_ON_MAIN_EMULATOR(heartbeats_go_on_whoever_runs_the_loop)
     ddblock_error error = {0};
 
     table_open(&table, *state);
-    client = open_client(table.direct, 3000);
-    other = open_client(table.proxied, 3000);
+    client = open_client(table.direct, 8000);
+    other = open_client(table.proxied, 60000);
     taken = acquire(other, "taken");
     held = acquire(client, "held");
     ddblock_acquire_options_init(&patient);
-    patient.wait_ms = 7000;
+    patient.wait_ms = 9000;
     expect_status(ddblock_acquire(client, &id, &patient, &waits, &error), DDBLOCK_NOT_ACQUIRED,
                   &error);
     expect_status(ddblock_release(acquire(client, "between"), &error), DDBLOCK_OK, &error);

@@ -365,10 +365,11 @@ void a_dead_holder_is_watched_across_stores()
     ddblock::client dead(store, ddblock::client_options().lease(100ms).heartbeat(0ms));
     ddblock::client client(store, options());
     auto lock = dead.acquire("a");
+    auto no_take_over = ddblock::acquire_options().take_over_within(0ms); /* it may look dead */
     std::error_code code;
 
     EXPECT(store.export_sighting("a").empty());
-    EXPECT(!client.try_acquire("a").has_value());
+    EXPECT(!client.try_acquire_with("a", no_take_over).has_value());
     EXPECT(store.import_sighting("a", store.export_sighting("a")));
     EXPECT(!store.import_sighting("a", "nonsense"));
     auto taken =
@@ -378,7 +379,7 @@ void a_dead_holder_is_watched_across_stores()
         taken =
             client.acquire("a", ddblock::acquire_options().within(0ms).take_over_within(60s), code);
     }
-    EXPECT(taken.token() == 2);
+    EXPECT(taken.token() == lock.token() + 1);
 }
 
 void work_is_done_once_in_a_period()

@@ -110,9 +110,11 @@ TEST_ON_MAIN_EMULATOR(heartbeats_keep_the_token_and_notice_a_loss)
         usleep(POLL_US);
     }
     expect_in_table(&life, DDBLOCK_ITEM_FAIL_OPEN, 1);
-    do { /* a heartbeat may come in between */
+    tell(&life, "on UpdateItem 1+ reset");
+    do { /* a heartbeat that was already on its way may come in between */
         shown = table_show(&life.table, "lock");
     } while (ddblock_break(life.table.direct, lock_id(), &shown, NULL) != DDBLOCK_OK);
+    tell(&life, "clear");
     while (ddblock_lock_remaining_ms(life.lock) > 0) {
         usleep(POLL_US);
     }

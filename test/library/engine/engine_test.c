@@ -122,10 +122,10 @@ TEST_WITH(release_cancels_a_wait_too, set_up, tear_down)
     assert_int_equal(ddblock_release(first, NULL), DDBLOCK_OK);
 }
 
-TEST_WITH(heartbeats_keep_a_lock_beyond_its_lease, set_up, tear_down)
+TEST_WITH(a_heartbeat_changes_the_version_and_keeps_the_token, set_up, tear_down)
 {
     struct fixture *f = *state;
-    ddblock_client *client = open_client(f->store, DDBLOCK_FAIL_OPEN, 2000, 200);
+    ddblock_client *client = open_client(f->store, DDBLOCK_FAIL_OPEN, LEASE_MS, 200);
     ddblock_lock *lock = acquire_lock(client, &f->id);
     ddblock_info before;
     ddblock_info after;
@@ -159,7 +159,7 @@ TEST_WITH(without_heartbeats_it_is_at_risk_and_then_lost, set_up, tear_down)
 TEST_WITH(a_broken_lock_is_lost_at_the_next_heartbeat, set_up, tear_down)
 {
     struct fixture *f = *state;
-    ddblock_client *client = open_client(f->store, DDBLOCK_FAIL_OPEN, 5000, 100);
+    ddblock_client *client = open_client(f->store, DDBLOCK_FAIL_OPEN, LEASE_MS, 100);
     ddblock_lock *lock = acquire_lock(client, &f->id);
     ddblock_info shown;
     ddblock_error error = {0};

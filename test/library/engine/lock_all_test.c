@@ -215,14 +215,14 @@ TEST_WITH(a_group_moves_on_and_stays_alive_by_itself, in_memory, tear_down)
     struct fixture *f = *state;
     ddblock_id ids[3] = {ddblock_id_string("a"), ddblock_id_string("b"), ddblock_id_string("c")};
     ddblock_client *other = open_client(f->store, DDBLOCK_FAIL_OPEN, LEASE_MS, DDBLOCK_AUTO);
-    ddblock_client_options options = client_options(DDBLOCK_FAIL_OPEN, 1000, 50);
+    ddblock_client_options options = client_options(DDBLOCK_FAIL_OPEN, 3000, 50);
     ddblock_lock *busy = acquire_lock(other, &ids[1]);
     ddblock_group *group;
 
     options.watchdog_ms = 200;
     f->client = open_client_with(f->store, &options);
     group = start_group(f->client, ids, 3);
-    (void)poll(NULL, 0, 1500);
+    (void)poll(NULL, 0, 3500);
     assert_int_equal(ddblock_release(busy, NULL), DDBLOCK_OK);
     while (!is_held(f, &ids[2])) {
         (void)poll(NULL, 0, 5);

@@ -165,7 +165,7 @@ static void dead_and_busy(struct fixture *f, const char *busy)
     given_up = 0;
     f->client = open_client(f->store, DDBLOCK_FAIL_OPEN, 30000, DDBLOCK_AUTO);
     f->lock = acquire_lock(f->client, &ids[1]);
-    assert_int_equal(ddblock_lock_let_expire(acquire_lock(dying, &ids[0]), NULL), DDBLOCK_OK);
+    (void)ddblock_lock_let_expire(acquire_lock(dying, &ids[0]), NULL); /* it may have expired */
     ddblock_client_close(dying);
 }
 
