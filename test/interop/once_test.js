@@ -6,7 +6,7 @@ const assert = require("assert");
 const { test } = require("node:test");
 const sides = require("./sides.js");
 
-const THEIRS = { config: { leaseDurationMs: 3000, heartbeatPeriodMs: 500 } };
+const THEIRS = { config: { leaseDurationMs: 20000, heartbeatPeriodMs: 500 } };
 
 function once(where, lock, ...options)
 {

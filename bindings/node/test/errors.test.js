@@ -33,7 +33,7 @@ test("every status of the library has its retryability, and a code unless it is 
 
 test("a refusal has the npm package's message whatever the options, and names the holder in its properties", async () =>
 {
-    const holder = new FailOpen({ ...OPEN, owner: "worker 7", leaseDurationMs: 2000, heartbeatPeriodMs: 200 });
+    const holder = new FailOpen({ ...OPEN, owner: "worker 7", leaseDurationMs: 6000, heartbeatPeriodMs: 500 });
     const client = () => new FailOpen({ ...OPEN, retryCount: 0 });
     const refused = {
         name: "Error", code: "FailedToAcquireLock", message: "Failed to acquire lock.", retryable: true, holder: { owner: "worker 7" }

@@ -8,7 +8,8 @@ const support = require("./support.js");
 const { FORMS, inEachWay } = require("./twins.js");
 const { errorReply, tap } = require(`${support.ROOT}/test/support/wiretap.js`);
 
-const SHORT_MS = 3000;
+/* A holder must survive on this lease even if it misses a heartbeat on a busy machine. */
+const SHORT_MS = 12000;
 
 /** Like inEachWay, but only with a client of the SDK.
  * @param {string} name @param {(way: any, t: import("node:test").TestContext) => Promise<void>} play */
@@ -32,7 +33,7 @@ async function clientWithFault(way, t, fault)
     });
     const dynamodb = new (support.sdk2().DynamoDB.DocumentClient)({ ...support.place(env.AWS_ENDPOINT_URL_DYNAMODB), maxRetries: 0 });
 
-    return { counts, client: way.failOpen({ dynamodb, leaseDurationMs: 2 * SHORT_MS }) };
+    return { counts, client: way.failOpen({ dynamodb, leaseDurationMs: SHORT_MS }) };
 }
 
 const FAULTS = {

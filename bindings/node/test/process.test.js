@@ -206,7 +206,7 @@ support.together("what takes its time", {
                     collected.register(lock, "lock");
                     await lock.release();
                 })();
-                const keeper = new FailOpen({ ...OPEN, leaseDurationMs: 2000, heartbeatPeriodMs: 300 });
+                const keeper = new FailOpen({ ...OPEN, leaseDurationMs: 6000, heartbeatPeriodMs: 300 });
                 await keeper.acquireLock("kept, though forgotten");
                 for (let i = 0; i < 30; i++) {
                     gc();

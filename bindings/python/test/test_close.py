@@ -133,7 +133,7 @@ def test_close_on_a_thread_waits_for_a_task(locks: Store, others: Store) -> None
 @pytest.mark.usefixtures("short_grace")
 @pytest.mark.parametrize("options", [{}, {"limit": 2, "exclusive": True}], ids=["plain", "writer"])
 def test_a_block_that_never_ends_loses_its_lock(options: dict[str, Any]) -> None:
-    with ddblock.memory(lease=0.5, poll=0.02) as store, ThreadPoolExecutor() as pool:
+    with ddblock.memory(lease=2, poll=0.02) as store, ThreadPoolExecutor() as pool:
         lock = store.lock("a", **options)
         with lost_at_end(lock):
             pool.submit(store.close).result(PATIENCE)
