@@ -6,15 +6,16 @@ find_clients() {
     released=() # for the sections in which the libraries that are linked in make a difference
     [ ! -x "$RELEASED_BUILD/bench/cycles" ] || released=(released)
     if has_npm; then clients+=(npm); else skipped 'the client for Node.js, which is not installed'; fi
+    # Only a real benchmark downloads the other clients, so the smoke test may skip them.
     if has_java_client; then
         clients+=(java)
         make_java_trust_store
     else
-        skipped 'the client for Java, which needs Java 17 and Maven'
+        skipped 'optional: the client for Java, which needs Java 17 and Maven'
     fi
-    if has_go_client; then clients+=(go); else skipped 'the client for Go, which needs Go 1.25'; fi
+    if has_go_client; then clients+=(go); else skipped 'optional: the client for Go, which needs Go 1.25'; fi
     rust=() # its program does only the work of start, cycle and burst
-    if has_rust_client; then rust=(rust); else skipped 'the client for Rust, which needs Rust 1.94.1'; fi
+    if has_rust_client; then rust=(rust); else skipped 'optional: the client for Rust, which needs Rust 1.94.1'; fi
 }
 
 # find_peer WHO: sets the array "peer" to the command that starts that client.

@@ -20,7 +20,7 @@ row_of_python() {
 section_python() {
     local round who
     if [ ! -e build/venv/bench/installed.txt ] || [ ! -d "$PORTABLE_PACKAGE/ddblock" ]; then
-        skipped 'python_dynamodb_lock or the portable build is not installed'
+        skipped 'optional: python_dynamodb_lock or the portable build is not installed'
         return
     fi
     keep_awake

@@ -93,37 +93,27 @@ die_of_proven_faults() {
 }
 
 # noted_cases DIR…: prints the cases that were skipped or repeated within a test. The patterns are those of bats and
-# Node.js, of cmocka, and of pytest and our own helpers. What DDBLOCK_TEST_CASE leaves out does not count.
+# Node.js, of cmocka, and of pytest and our own helpers. What DDBLOCK_TEST_CASE leaves out does not count. After
+# skip_because has printed a case with its reason, cmocka names it again without one, and that line is dropped.
 noted_cases() {
     sed -En -e '/test name does not match/d' \
         -e 's/^([^ ]+:) [# ]*ok [0-9]+ (- )?(.*) # (skip|SKIP)(.*)/SKIPPED \1 \3:\5/p' \
         -e 's/^([^ ]+:) \[  SKIPPED \] ([^:]*)$/SKIPPED \1 \2/p' \
         -e 's/^([^ ]+:) [# ]*(SKIPPED|REPEATED) /\2 \1 /p' \
-        -e 's/^[\t ]*[0-9]+ - ([^ ]+) \(Skipped\).*/SKIPPED \1/p' "${@/%//output.log}" "$1/ctest.log" | sort -u
+        -e 's/^[\t ]*[0-9]+ - ([^ ]+) \(Skipped\).*/SKIPPED \1/p' "${@/%//output.log}" "$1/ctest.log" |
+        awk -F ': ' 'NF > 2 { explained[$1 FS $2] } { lines[$0] }
+            END { for (line in lines) if (!(line in explained)) print line }' | sort
 }
 
-# may_skip TEXT: whether a pattern of the list matches it, and has a reason below it.
-may_skip() {
-    local line matched=false
-    while IFS= read -r line; do
-        # shellcheck disable=SC2053 # it is a pattern
-        case $line in
-        '' | '#'*) matched=false ;;
-        ' '*) ! $matched || return 0 ;;
-        *) [[ $1 != $line ]] || matched=true ;;
-        esac
-    done <"$DDBLOCK_TEST_MAY_SKIP"
-    return 1
-}
-
-# die_of_unlisted_skips WHAT: only if .ci/run has named the list, since what can run depends on the machine.
+# die_of_unlisted_skips WHAT: only in CI, since what can run depends on the machine. A case may be skipped if its reason
+# begins with "optional:", or with "needs root:" in a run without root.
 die_of_unlisted_skips() {
-    local skip unlisted=''
-    [ -n "${DDBLOCK_TEST_MAY_SKIP-}" ] || return 0
-    while IFS= read -r skip; do
-        may_skip "$1 $skip" || unlisted+=$'\n'"$1 $skip"
-    done <"$LOGS/$1/skipped.txt"
-    [ -z "$unlisted" ] || die "these did not run, and $DDBLOCK_TEST_MAY_SKIP does not list them with a reason:$unlisted"
+    local allowed=optional others
+    [ -n "${DDBLOCK_TEST_JUDGE_SKIPS-}" ] || return 0
+    [ "$(id -u)" -eq 0 ] || allowed+='|needs root'
+    others=$(sed -E "/: ($allowed): /d" "$LOGS/$1/skipped.txt")
+    [ -z "$others" ] ||
+        die $'CI allows only skips that say "optional:", or "needs root:" without root. These did not run:\n'"$others"
 }
 
 # count_tests DIR [RESULT]: prints how many tests ctest has reported, or how many with that result.

@@ -10,7 +10,7 @@ setup_file() {
 
 setup() {
     unshare --pid --fork --mount-proc sh -c 'echo 9 >/proc/sys/kernel/ns_last_pid' 2>/dev/null ||
-        skip "no PID namespace to be had"
+        skip "needs root: no PID namespace to be had"
     use_dynamodb
     lock_name
     cd "$BATS_TEST_TMPDIR"

@@ -27,6 +27,6 @@ await_known_daemons() {
 # lists_no_processes PID: for a second, it does not read the directory /proc.
 lists_no_processes() {
     timeout 1 strace -p "$1" -e trace=openat 2>trace || true
-    grep -q attached trace || skip "strace cannot attach"
+    grep -q attached trace || skip "needs root: strace cannot attach"
     ! grep -q '"/proc",' trace
 }

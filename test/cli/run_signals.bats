@@ -303,7 +303,7 @@ one_leader_at_all_times() {
 }
 
 @test "as the first process of a container, with its own /proc, another one, a hiding one or none" {
-    unshare --pid --fork --mount-proc true 2>/dev/null || skip "no PID namespace to be had"
+    unshare --pid --fork --mount-proc true 2>/dev/null || skip "needs root: no PID namespace to be had"
     local mount place tool
     for mount in "mount -t proc proc /proc" true "mount -t proc -o hidepid=2,gid=1 proc /proc" \
         "mount -t tmpfs none /proc"; do

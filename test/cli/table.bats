@@ -115,7 +115,8 @@ npm_module() {
     local options
     run -0 "$DDBLOCK" table template terraform --tag 'a=${b}%{c}' locks
     [[ $output == *'tags = { "a" = "$${b}%%{c}" }'* ]]
-    command -v terraform >/dev/null || skip "no terraform to check the template with"
+    # The next case parses the template without it.
+    command -v terraform >/dev/null || skip "optional: Terraform is not open source, so no script installs it"
     for options in "" "--sort-key s:N" "--deletion-protection --point-in-time-recovery" \
         "--sort-key s --deletion-protection --tag a=b --tag c=d"; do
         # shellcheck disable=SC2086 # into words

@@ -58,7 +58,7 @@ has_capability() {
 need_capabilities() {
     local name
     for name; do
-        has_capability "$name" || skip "it needs the capability CAP_$name"
+        has_capability "$name" || skip "needs root: it needs the capability CAP_$name"
     done
 }
 

@@ -87,7 +87,7 @@ function whyNoNetwork(emulator)
     }
     catch
     {
-        return "it needs root and a mount namespace";
+        return "needs root: no mount namespace to test with";
     }
     return emulator ? false : "no DynamoDB to test with";
 }

@@ -7,7 +7,7 @@ load ../../support/common
 setup() {
     need_release_build
     cd "$BATS_TEST_TMPDIR"
-    ulimit -c unlimited 2>/dev/null || skip 'cores are not allowed here'
+    ulimit -c unlimited 2>/dev/null || skip 'needs root: cores are not allowed here'
 }
 
 # Runs a command, ends it by SIGABRT once the file "held" is there, and prints what the shell says of

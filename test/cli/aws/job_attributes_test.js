@@ -76,7 +76,7 @@ test("a job with a schedule fits one write unit as well", options, async t =>
 
 /* Every start in these tests is late, except in the first hour of a year. */
 const isNewYear = Date.now() - Date.UTC(new Date().getUTCFullYear()) < 3600000;
-const whenLate = { skip: !ENDPOINT || (isNewYear && "no start is late in the first hour of a year") };
+const whenLate = { skip: !ENDPOINT || (isNewYear && "optional: no start is late in the first hour of a year") };
 const YEARLY = schedule("CRON_TZ=UTC 0 0 1 1 *");
 const MOVED = schedule("CRON_TZ=UTC 30 0 1 1 *");
 

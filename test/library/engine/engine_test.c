@@ -427,7 +427,7 @@ TEST(the_default_owner_is_text_whatever_the_machine_says)
         }
         status = child_status(child);
         if (status == 2) {
-            skip();
+            skip_because("needs root: it sets the host's name and the user");
         }
         assert_int_equal(status, 0);
     }

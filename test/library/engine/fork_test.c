@@ -96,7 +96,11 @@ TEST(a_child_with_its_parents_process_id_holds_nothing)
     }
     status = child_status(child);
     if (status == NOT_ALLOWED) {
-        skip();
+#ifdef __SANITIZE_THREAD__ /* a process with threads cannot make a user namespace */
+        skip_because("optional: ThreadSanitizer has a thread of its own");
+#else
+        skip_because("needs root: no user namespace to test with");
+#endif
     }
     assert_int_equal(status, 0);
 }

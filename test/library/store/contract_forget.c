@@ -135,7 +135,7 @@ TEST(an_unused_lock_is_forgotten_and_its_tokens_rise)
     uint64_t first;
 
     if (!contract->forgets) {
-        skip();
+        skip_because("optional: DynamoDB's TTL deletes items, not the store");
     }
     unused = contract_id();
     kept = contract_id();

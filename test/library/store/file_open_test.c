@@ -308,7 +308,7 @@ TEST_WITH(a_side_file_of_somebody_else_is_named, temp_dir_set_up, temp_dir_tear_
     char beside[160];
 
     if (!has_capability(CAP_SETUID)) {
-        skip();
+        skip_because("needs root: it needs the capability CAP_SETUID");
     }
     expect_opens(dir->file);
     (void)snprintf(beside, sizeof(beside), "%s-life", dir->file);
@@ -372,7 +372,7 @@ TEST_WITH(a_file_that_is_mounted_by_itself_is_refused, temp_dir_set_up, temp_dir
     }
     status = child_status(child);
     if (status == 100) {
-        skip(); /* not allowed to mount */
+        skip_because("needs root: it is not allowed to mount");
     }
     assert_int_equal(status, 0);
 }

@@ -60,7 +60,7 @@ async function checkThroughRelay(endpoint, suites)
 {
     const env = { ...isolated(process.env), DDBLOCK_TEST_EMULATOR: "relay", DDBLOCK_TEST_DYNAMODB_ENDPOINT: endpoint };
 
-    ["ISOLATED", "DYNALITE_ENDPOINT", "MAY_SKIP"].forEach(name => delete env[`DDBLOCK_TEST_${name}`]);
+    ["ISOLATED", "DYNALITE_ENDPOINT", "JUDGE_SKIPS"].forEach(name => delete env[`DDBLOCK_TEST_${name}`]);
     const passed = await succeeds("test/release/aws/suites.sh", [`^(${suites.join("|")})$`, RESULTS], { env, detached: true });
 
     return { passed, text: fs.existsSync(RESULTS) ? fs.readFileSync(RESULTS, "utf8").trim() : "No suite ran." };

@@ -217,7 +217,7 @@ time_of() {
 on_small_disk() {
     local namespace=(unshare --mount)
     has_capability SYS_ADMIN || namespace+=(--map-root-user)
-    "${namespace[@]}" true || skip "no user namespace to test with"
+    "${namespace[@]}" true || skip "needs root: no user namespace to test with"
     mkdir disk
     "${namespace[@]}" bash -euxc "$(declare -f wait_until fill_disk waits_for_space "$1")
         mount -t tmpfs -o size=6m none disk

@@ -7,7 +7,7 @@ load runbook
 
 setup() {
     if [ "$EUID" -ne 0 ] || ! command -v sudo || ! unshare --mount true; then
-        skip 'it needs root, sudo and a mount namespace'
+        skip 'needs root: it uses sudo and a mount namespace'
     fi
     without_configuration
     directory=$(mktemp -d -p "${DDBLOCK_TEST_TMPDIR:-/tmp}") # only root can enter that of bats

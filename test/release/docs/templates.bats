@@ -44,7 +44,7 @@ setup() {
 
 @test "the systemd units are valid" {
     local unit
-    command -v systemd-analyze >/dev/null || skip 'systemd is not installed'
+    command -v systemd-analyze >/dev/null || skip 'needs root: systemd is not installed, and CI installs it only as root'
     for unit in report.service nightly.service nightly.timer; do
         sed 's#/usr/local/bin/#/bin/#; s#/bin/ddblock#/bin/sh#' "$ROOT/examples/systemd/$unit" >"$unit"
         run -0 systemd-analyze verify "./$unit"

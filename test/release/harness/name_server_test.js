@@ -12,7 +12,7 @@ const SERVERS = 900;
 
 /* CAP_NET_BIND_SERVICE is bit 10 (<linux/capability.h>). */
 const capabilities = BigInt(`0x${/^CapEff:\t(.*)/m.exec(fs.readFileSync("/proc/self/status", "utf8"))[1]}`);
-const skip = (capabilities >> 10n & 1n) === 0n && "it needs the capability CAP_NET_BIND_SERVICE";
+const skip = (capabilities >> 10n & 1n) === 0n && "needs root: it needs the capability CAP_NET_BIND_SERVICE";
 
 test("each server gets its own address", { skip }, async t =>
 {

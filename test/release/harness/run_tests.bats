@@ -9,7 +9,7 @@ setup() {
     . "$ROOT/scripts/lib/run_tests.sh"
     cd "$BATS_TEST_TMPDIR"
     LOGS=.
-    unset DDBLOCK_TEST_{MAY_SKIP,HANG_IS_FINAL} LSAN_OPTIONS UBSAN_OPTIONS TSAN_OPTIONS # of the run that this test is part of
+    unset DDBLOCK_TEST_{JUDGE_SKIPS,HANG_IS_FINAL} LSAN_OPTIONS UBSAN_OPTIONS TSAN_OPTIONS # of the run that this test is part of
     # shellcheck disable=SC2317 # run_tests calls it
     ctest_beside_emulators() {
         "${fixed_layout[@]}" ctest "$@"
@@ -163,35 +163,42 @@ is_reported() {
 
 @test "repeated cases are named, and skipped ones are counted and listed in a file" {
     printf '%s\n' 'ok 1 in bats # skip no root' '    ok 2 - in node # SKIP' '[  SKIPPED ] in_cmocka' \
+        'SKIPPED in_cmocka_too: no mount' '[  SKIPPED ] in_cmocka_too' \
         '[  SKIPPED ] 1 test(s), listed below:' 'SKIPPED [1] a.py:3: too old' '    # REPEATED a row' 'not ok 3 listed' >said
     with_tests many 'cat ../said' slow 'if mkdir ran; then echo not ok 1 a late one; false; fi'
     run -0 to_the_verdict
-    [ "${lines[-1]}" = '==> Passed: 3 of 3 quick tests, 1 of them only when repeated. Skipped cases: 4, listed in ./quick/skipped.txt' ]
+    [ "${lines[-1]}" = '==> Passed: 3 of 3 quick tests, 1 of them only when repeated. Skipped cases: 5, listed in ./quick/skipped.txt' ]
     [ "$(grep '^SKIPPED\|^REPEATED' <<<"$output")" = $'REPEATED slow: a late one\nREPEATED many: a row' ]
     diff <(LC_ALL=C sort quick/skipped.txt) - <<'END'
 many: [1] a.py:3: too old
 many: in bats: no root
 many: in node:
 many: in_cmocka
+many: in_cmocka_too: no mount
 END
 }
 
 @test "the verdict counts the cases that need another build, and CI allows them" {
-    DDBLOCK_TEST_MAY_SKIP=/dev/null
+    DDBLOCK_TEST_JUDGE_SKIPS=1
     with_tests some 'echo "LEFT OUT a.py::b needs posix: fork"'
     run -0 to_the_verdict
     [[ ${lines[-1]} == *'Skipped cases: 0. Cases for another build or system: 1, listed in ./quick/left_out.txt' ]]
     [ "$(<quick/left_out.txt)" = 'some: a.py::b needs posix: fork' ]
 }
 
-@test "in CI, a skip fails unless it is listed for its step, with a reason" {
-    DDBLOCK_TEST_MAY_SKIP=may_skip
-    with_tests some 'echo "ok 1 a mount # skip no root"; echo "ok 2 a fence # skip no server"' slow "$ONCE"
-    printf '%s\n' 'quick *: no root' '    It runs later.' '' '* some: a fence: *' >may_skip
+@test "in CI, a skip fails unless it is optional, or needs root in a run without root" {
+    DDBLOCK_TEST_JUDGE_SKIPS=1
+    # shellcheck disable=SC2317 # run_tests calls it
+    id() { echo "$user"; }
+    printf '%s\n' 'ok 1 a mount # skip needs root: no namespace' 'ok 2 - a fence # SKIP optional: no server' \
+        'SKIPPED in_cmocka: optional: too old' '[  SKIPPED ] in_cmocka' 'SKIPPED [1] a.py:3: optional: too new' >said
+    with_tests some 'cat ../said' slow "$ONCE"
+    user=0
     run -1 run_tests p quick
-    [[ $output == *FLAKY*$'with a reason:\nquick some: a fence: no server' ]]
-    echo '    There is none.' >>may_skip
+    [[ $output == *FLAKY*$'did not run:\nsome: a mount: needs root: no namespace' ]]
+    user=1000
     run -0 run_tests p quick
-    run -1 run_tests p long
-    [[ $output == *$'with a reason:\nlong some: a mount: no root' ]]
+    printf '%s\n' 'ok 3 a lock # skip not optional: no tool' '[  SKIPPED ] without_a_reason' >>said
+    run -1 run_tests p quick
+    [[ $output == *$'did not run:\nsome: a lock: not optional: no tool\nsome: without_a_reason' ]]
 }

@@ -37,7 +37,7 @@ start_program() {
 }
 
 start_su() {
-    [ "$EUID" -eq 0 ] || skip "only root can use su without a password"
+    [ "$EUID" -eq 0 ] || skip "needs root: only root can use su without a password"
     need_capabilities SETUID SETGID
     start_program 3 works "$@" "$LOCK" -- su -s /bin/sh nobody "${SU_OPTION:---command}" './worker; exit'
 }

@@ -9,7 +9,7 @@ const test = require("node:test");
 const { ROOT } = require("../../support/tool.js");
 
 /* In Node.js 18, the clearTimeout of mock.timers can remove the wrong timer (#clearTimer in its mock_timers.js). */
-const CLEARS_MOCK_TIMERS = { skip: parseInt(process.versions.node, 10) < 20 && "needs the mock timers of Node.js 20" };
+const CLEARS_MOCK_TIMERS = { skip: parseInt(process.versions.node, 10) < 20 && "optional: needs the mock timers of Node.js 20" };
 
 /* open loads the package only when it is called, so a program chooses whether its stubs come first. */
 const PRELUDE = `

@@ -84,7 +84,7 @@ TEST(an_unreadable_file_is_an_error_only_if_it_was_named)
     char path[256];
 
     if (has_capability(CAP_DAC_OVERRIDE)) {
-        skip(); /* this process may read everything */
+        skip_because("optional: root may read everything, so only other users run this case");
     }
     temp_dir_make(&dir);
     temp_dir_put(&dir, ".aws/config", "[default]\n", path);

@@ -221,7 +221,7 @@ TEST(another_time_namespace_is_another_boot)
     }
     ended = child_status(child);
     if (ended == 2) {
-        skip();
+        skip_because("needs root: no time namespace to test with");
     }
     assert_int_equal(ended, 0);
 }

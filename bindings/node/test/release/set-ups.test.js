@@ -29,7 +29,7 @@ const SLIM = "for d in /etc/ssl /etc/pki; do [ ! -d $d ] || mount -t tmpfs -o ro
     "mount --bind -o ro /tmp /tmp";
 const SYSTEM_CA_FILE = execFileSync(path.join(support.ROOT, "test/support/system_ca_file.sh"), { encoding: "utf8" }).trim();
 const systemWith = file => `mount --bind ${file} ${SYSTEM_CA_FILE}`;
-const noMounts = spawnSync("unshare", ["-rm", "sh", "-c", SLIM]).status !== 0 && "no mount namespace to test with";
+const noMounts = spawnSync("unshare", ["-rm", "sh", "-c", SLIM]).status !== 0 && "needs root: no mount namespace to test with";
 
 const dir = fs.mkdtempSync(path.join(os.tmpdir(), "ddblock-"));
 const openssl = words => execFileSync("openssl", words.split(" "), { cwd: dir, stdio: "ignore" });
