@@ -19,6 +19,10 @@ export DDBLOCK_RELEASE=${DDBLOCK_RELEASE:-$ROOT/build/release/cli/ddblock}
 BUILD=${DDBLOCK%/cli/ddblock}
 RELEASE_BUILD=${DDBLOCK_RELEASE%/cli/ddblock}
 
+# How much a long test tries, and which part: see sample.js.
+TEST_ROUNDS=${DDBLOCK_TEST_ROUNDS:-1}
+TEST_SEED=${DDBLOCK_TEST_SEED:-0}
+
 # The library that sets the wall clock ahead, within a build.
 WALL_CLOCK=test/chaos/libchaos_wall_clock.so
 

@@ -46,3 +46,20 @@ void use_test_environment(void)
         give_up();
     }
 }
+
+static size_t number_in(const char *variable, size_t fallback)
+{
+    const char *text = getenv(variable);
+
+    return text != NULL && text[0] != '\0' ? strtoul(text, NULL, 10) : fallback;
+}
+
+size_t test_rounds(void)
+{
+    return number_in("DDBLOCK_TEST_ROUNDS", 1);
+}
+
+size_t test_seed(void)
+{
+    return number_in("DDBLOCK_TEST_SEED", 0);
+}
