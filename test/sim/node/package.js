@@ -108,4 +108,4 @@ function loadPackage(host, change)
     return load(LIB, "./index.js");
 }
 
-module.exports = { START_UNIX_MS, loadPackage, sourceOf };
+module.exports = { START_UNIX_MS, loadPackage };

@@ -9,14 +9,15 @@ const { simulate } = require("./world.js");
 /* A case prints nothing until it ends, and a long silence counts as a hang. So each has only a few CPU seconds of work. */
 const SEEDS_PER_CASE = 100;
 
-/** Adds cases which check that the first seeds keep every promise.
+/** Adds cases which check that these seeds keep every promise.
+ * @param {number} from
  * @param {number} count a multiple of SEEDS_PER_CASE
  * @returns {Set<string>} the exemptions that they needed, once they have run */
-function testSeeds(count)
+function testSeeds(from, count)
 {
     const limitsMet = new Set();
 
-    for (let first = 1; first <= count; first += SEEDS_PER_CASE)
+    for (let first = from; first < from + count; first += SEEDS_PER_CASE)
     {
         const last = first + SEEDS_PER_CASE - 1;
 

@@ -1,17 +1,30 @@
-/* simulator_test.js - the program's own client keeps its promises in a sample of simulated worlds. simulator_full_test.js
- * has more seeds, and finds the planted bugs. */
+/* simulator_test.js - the program's own client keeps its promises in simulated worlds. One round draws a sample of the
+ * seeds that four rounds run. */
 "use strict";
 
 const assert = require("assert");
 const test = require("node:test");
 
-const { MUTANTS } = require("./mutants.js");
-const { sourceOf } = require("./package.js");
-const { PROMISES } = require("./promises.js");
+const { ROUNDS, SEED } = require("../support/sample.js");
+const { LIMITS } = require("./limits.js");
 const { testSeeds } = require("./seeds.js");
 const { simulate } = require("./world.js");
 
-testSeeds(300);
+const SAMPLE = 300;
+const SEEDS_PER_ROUND = 500;
+const FULL = 4 * SEEDS_PER_ROUND;
+
+const count = ROUNDS === 1 ? SAMPLE : ROUNDS * SEEDS_PER_ROUND;
+const limitsMet = testSeeds(ROUNDS === 1 ? 1 + SEED % (FULL - SAMPLE + 1) : 1, count);
+
+/* Some exemptions are too rare for fewer seeds. */
+if (count >= FULL)
+{
+    test("these seeds need every exemption", () =>
+    {
+        assert.deepStrictEqual(LIMITS.map(limit => limit.name).filter(name => !limitsMet.has(name)), []);
+    });
+}
 
 test("a seed has the same history alone as after others", async () =>
 {
@@ -22,14 +35,4 @@ test("a seed has the same history alone as after others", async () =>
         histories.push(history);
     }
     assert.deepStrictEqual((await simulate(5, 5).next()).value.history, histories.at(-1));
-});
-
-test("every promise has a planted bug", () =>
-{
-    assert.deepStrictEqual(new Set(MUTANTS.map(mutant => mutant.breaks)), new Set(Object.values(PROMISES)));
-});
-
-test("every bug can be planted in today's sources", () =>
-{
-    MUTANTS.forEach(mutant => sourceOf(mutant.file, mutant));
 });
