@@ -1,4 +1,5 @@
 /* stress.test.js - runs stress.js with one seed after another: each process must exit with 0 and print nothing.
+ * One round draws one seed of those that four rounds run.
  * $STRESS_SEEDS is a range such as 7-7, to repeat a failure or to search for longer. */
 "use strict";
 
@@ -8,9 +9,13 @@ const os = require("os");
 const path = require("path");
 const test = require("node:test");
 
+const { ROUNDS, SEED } = require("../../../test/support/sample.js");
 const support = require("./support.js");
 
-const [FIRST, LAST] = (process.env.STRESS_SEEDS ?? "1-30").split("-").map(Number);
+const SEEDS_PER_ROUND = 8;
+const DRAWN = 1 + SEED % (4 * SEEDS_PER_ROUND);
+const [FIRST, LAST] = process.env.STRESS_SEEDS?.split("-").map(Number) ??
+    (ROUNDS === 1 ? [DRAWN, DRAWN] : [1, ROUNDS * SEEDS_PER_ROUND]);
 
 test.before(() => support.createTable("locks"));
 

@@ -4,7 +4,8 @@
  *
  * The table is created at $DDBLOCK_TEST_DYNAMODB_ENDPOINT. $DDBLOCK_STRESS_SECONDS replaces the
  * default duration, and $DDBLOCK_TEST_SEED the default seed. $DDBLOCK_STRESS_SKIP names actions of
- * actions.c to leave out, or "faults", which helps to narrow a failure down. */
+ * actions.c to leave out, or "faults", which helps to narrow a failure down. The default duration
+ * is six seconds for each of $DDBLOCK_TEST_ROUNDS. */
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -19,7 +20,7 @@
 #include "support/environment.h"
 #include "support/temp_dir.h"
 
-enum { PROCESSES = 4, SECONDS = 15, SKIPPED = 77 };
+enum { PROCESSES = 4, SECONDS_PER_ROUND = 6, SKIPPED = 77 };
 
 void fail(const char *format, ...)
 {
@@ -123,6 +124,8 @@ int main(int argc, char **argv)
 {
     const char *duration = argc > 2 ? argv[2] : getenv("DDBLOCK_STRESS_SECONDS");
     const char *given = argc > 3 ? argv[3] : getenv("DDBLOCK_TEST_SEED");
+    int64_t seconds =
+        duration != NULL ? strtol(duration, NULL, 10) : SECONDS_PER_ROUND * (int64_t)test_rounds();
     unsigned long long seed = given != NULL ? strtoull(given, NULL, 10) : (uint64_t)time(NULL);
     struct referee *referee =
         mmap(NULL, sizeof(*referee), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -142,7 +145,7 @@ int main(int argc, char **argv)
     }
     temp_dir_make(&directory);
     (void)fprintf(stderr, "seed %llu\n", seed);
-    passed = run_processes(&plan, duration != NULL ? strtol(duration, NULL, 10) : SECONDS, seed);
+    passed = run_processes(&plan, seconds, seed);
     (void)fprintf(stderr, "%ld actions, %ld acquisitions, %ld takeovers, %ld failed calls\n",
                   referee->actions, referee->acquisitions, referee->takeovers,
                   referee->failed_calls);

@@ -2,7 +2,8 @@
  * on; and with several failures in a row.
  *
  * With DDBLOCK_TORTURE=full each of them; otherwise a sample, with another start in each
- * scenario. DDBLOCK_TORTURE=brief takes a smaller sample. */
+ * scenario and for each seed. One round takes a smaller sample than several. */
+#include "support/environment.h"
 #include "faults/torture/allocations.h"
 #include "faults/torture/parallel.h"
 #include "faults/torture/scenarios.h"
@@ -18,7 +19,7 @@ static size_t step_of(size_t most)
     if (most <= FEW || (how != NULL && strcmp(how, "full") == 0)) {
         return 1;
     }
-    return how != NULL && strcmp(how, "brief") == 0 ? BRIEF_STEP : ORDINARY_STEP;
+    return test_rounds() == 1 ? BRIEF_STEP : ORDINARY_STEP;
 }
 
 static void torture(const struct scenario *scenario, enum where where, size_t count)
@@ -27,7 +28,7 @@ static void torture(const struct scenario *scenario, enum where where, size_t co
      * fails. */
     size_t most = scenario_run(scenario, where, SIZE_MAX / 2, count);
     size_t step = step_of(most);
-    size_t k = 1 + (size_t)(scenario - scenarios) % step;
+    size_t k = 1 + (test_seed() + (size_t)(scenario - scenarios)) % step;
     size_t runs = 0;
     size_t struck = 0;
     bool reached = true;

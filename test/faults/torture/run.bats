@@ -2,7 +2,8 @@
 # on: it ends with a status from its help, its command runs once or not at all, and while it runs
 # the lock is held with its token.
 #
-# With DDBLOCK_TORTURE=full each call, otherwise fewer the more there are.
+# With DDBLOCK_TORTURE=full each call, otherwise fewer the more there are. Each round tries a quarter of the mishaps,
+# which the seed chooses.
 
 load ../../cli/helpers
 
@@ -111,10 +112,12 @@ torture_all() {
     done
 }
 
-# torture PLACE…: every mishap, several at a time.
+# torture PLACE…: the mishaps that are drawn, several at a time.
 torture() {
-    local call error jobs=()
+    local call error jobs=() quarters=$TEST_ROUNDS number=$((TEST_SEED + BATS_TEST_NUMBER))
+    if [[ ${DDBLOCK_TORTURE:-} == full || $quarters -gt 4 ]]; then quarters=4; fi
     while read -r call error; do
+        ((number++ % 4 < quarters)) || continue
         torture_all "$BATS_TEST_TMPDIR/$call-$error" "$call" "$error" "$@" &
         jobs+=($!)
         if [ "${#jobs[@]}" -eq 6 ]; then # not "wait" alone: the stand-in is a job too
@@ -125,7 +128,7 @@ torture() {
     [ "${#jobs[@]}" -eq 0 ] || wait "${jobs[@]}" || true
     echo "# $(wc -l <"$BATS_TEST_TMPDIR/struck") runs in which a call failed" >&3
     [ ! -e "$BATS_TEST_TMPDIR/failed" ]
-    [ "$(wc -l <"$BATS_TEST_TMPDIR/struck")" -gt 50 ]
+    [ "$(wc -l <"$BATS_TEST_TMPDIR/struck")" -gt $((50 * quarters / 4)) ]
 }
 
 @test "a lock in a file: no failing system call makes it run without the lock" {

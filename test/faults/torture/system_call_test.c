@@ -1,5 +1,8 @@
 /* system_call_test.c - every scenario again with the first system call of a name failing, the
- * second, and so on; and with several failures in a row. */
+ * second, and so on; and with several failures in a row.
+ *
+ * One round tries each mishap in a share of the scenarios, which the seed chooses. */
+#include "support/environment.h"
 #include "faults/torture/parallel.h"
 #include "faults/torture/scenarios.h"
 #include "faults/torture/system_calls.h"
@@ -9,11 +12,25 @@
 /* Where there are more calls of a name, every few are taken, but with DDBLOCK_TORTURE=full. */
 enum { ORDINARY_RUNS = 4 };
 
-static size_t step_of(size_t most)
+/* So many rounds try every scenario. */
+enum { SHARES = 4 };
+
+static bool is_full(void)
 {
     const char *how = getenv("DDBLOCK_TORTURE");
 
-    return how != NULL && strcmp(how, "full") == 0 ? 1 : most / ORDINARY_RUNS + 1;
+    return how != NULL && strcmp(how, "full") == 0;
+}
+
+static size_t step_of(size_t most)
+{
+    return is_full() ? 1 : most / ORDINARY_RUNS + 1;
+}
+
+static bool is_drawn(size_t job, const struct scenario *scenario)
+{
+    return is_full() ||
+           (test_seed() + job + (size_t)(scenario - scenarios)) % SHARES < test_rounds();
 }
 
 /* One scenario and one mishap. Returns in how many runs it happened. */
@@ -45,7 +62,7 @@ static void torture_all(size_t index)
 
     for (const struct scenario *scenario = scenarios; scenario->name != NULL; scenario++) {
         for (int where = 0; where < WHERES; where++) {
-            if (scenario->where & 1U << where) {
+            if (scenario->where & 1U << where && is_drawn(index, scenario)) {
                 struck[where] += torture(scenario, (enum where)where, mishap, count);
             }
         }
