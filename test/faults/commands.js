@@ -2,6 +2,8 @@
  * first, second, … request. A run must report nothing that the table does not have, and must not keep
  * quiet about a change. If it fails, repeating the command must finish the work.
  *
+ * With one round, each fault meets only every second request. The seed decides which.
+ *
  * The proxy also denies whatever docs/operations/aws.md does not list for the
  * command. commands.bats starts this file. */
 "use strict";
@@ -15,10 +17,12 @@ const { describe, test } = require("node:test");
 const { setTimeout } = require("timers/promises");
 
 const { CLOSED, JOBS, LISTS, OPEN, allowedFor, attributesOf } = require("../cli/aws/policy");
+const { ROUNDS, SEED } = require("../support/sample");
 const { errorReply, tap } = require("../support/wiretap");
 
 const ENDPOINT = process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT;
 const HOUR_MS = 3600 * 1000;
+const STEP = Math.ceil(2 / ROUNDS);
 
 /* A pause may lack half a second (cli/lock/pausing.c), so a longer delay forces a renewal. */
 const SLACK_MS = 500;
@@ -238,10 +242,11 @@ async function prepare(t, { before })
     return itemsOf(table);
 }
 
-/* Returns the number of runs that met the fault. */
+/* Returns the number of runs that met the fault. Neighbouring faults begin at different requests, so that every request
+ * meets some of them. */
 async function torture(scenario, items, fault)
 {
-    for (let nth = 1; ; nth++)
+    for (let count = 0, nth = 1 + (SEED + FAULTS.indexOf(fault)) % STEP; ; count++, nth += STEP)
     {
         const where = `request ${nth} ${fault.name}`;
         const run = await perform(scenario, scenario.line, await newTable(items), fault, nth);
@@ -249,7 +254,7 @@ async function torture(scenario, items, fault)
         await judge(scenario, run, items, fault.passes || run.sent < nth, where);
         if (run.sent < nth)
         {
-            return nth - 1;
+            return count;
         }
         /* doctor does not need the permission to scan. */
         if (scenario.parts.length === 0 && !fault.passes && run.status !== null && !(fault.denies && run.faulted === "Scan"))
@@ -279,7 +284,7 @@ describe("with each request failing in turn", { concurrency: 2 }, () =>
             const items = await prepare(t, scenario);
             const counts = await Promise.all(FAULTS.map(fault => torture(scenario, items, fault)));
 
-            assert.ok(counts.every(count => count >= 2), `${counts}`);
+            assert.ok(counts.every(count => count * STEP >= 2), `${counts}`);
             t.diagnostic(`${counts.reduce((sum, count) => sum + count)} runs with a fault`);
         });
     }

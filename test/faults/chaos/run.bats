@@ -1,8 +1,8 @@
 #!/usr/bin/env bats
-# run.bats - two minutes of test/faults/chaos/chaos.sh with the programs of this build.
+# run.bats - chaos.sh with the programs of this build, for half a minute a round.
 
 load helpers
 
-@test "two minutes of chaos break no promise" {
-    breaks_no_promise storm --minutes 2
+@test "a storm breaks no promise" {
+    breaks_no_promise storm --minutes "$((TEST_ROUNDS / 2)).$((TEST_ROUNDS % 2 * 5))"
 }

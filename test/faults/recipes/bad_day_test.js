@@ -3,7 +3,8 @@
  *
  *     node test/support/emulators.js build/log node test/faults/recipes/bad_day_test.js [RECIPE…] [EVENT…]
  *
- * The names are those in recipes.js and events.js. */
+ * The names are those in recipes.js and events.js. Without names, one round has only the event "kill", and leaves out the
+ * recipes that need another compiler. More rounds have everything. */
 "use strict";
 
 const assert = require("assert");
@@ -14,6 +15,7 @@ const path = require("path");
 const test = require("node:test");
 
 const { assertPromise } = require("../../support/promise");
+const { ROUNDS } = require("../../support/sample");
 const { install } = require("./build");
 const { Day, ENDPOINT } = require("./day");
 const { EVENTS } = require("./events");
@@ -21,6 +23,8 @@ const { RECIPES } = require("./recipes");
 
 /* Days mostly wait for leases to end. */
 const AT_ONCE = 16;
+
+const IS_SAMPLE = ROUNDS === 1 && process.argv.length === 2;
 
 /** @param {Day} day @param {string} event */
 async function play(day, event)
@@ -118,6 +122,7 @@ test("a bad day", { concurrency: AT_ONCE, skip: !ENDPOINT && "DDBLOCK_TEST_DYNAM
         const programs = path.join(directory, name);
         const isMissing = recipe.needs && spawnSync("sh", ["-c", `command -v ${recipe.needs}`]).status !== 0;
         const events = (chosen(EVENTS) ?? Object.keys(EVENTS))
+            .filter(event => !IS_SAMPLE || (event === "kill" && !recipe.needs))
             .filter(event => !["break", "term-twice"].includes(event) || recipe.campaigns)
             .filter(event => event !== "restart-in-outage" || recipe.restartsInOutage)
             .filter(event => recipe.events?.includes(event) ?? !(recipe.usesFile && event.startsWith("outage")));

@@ -50,6 +50,9 @@ const NEEDS = {
     "a process that was paused": ({ kind }) => kind === "pause"
 };
 
+/* A short run goes on until it has met its needs, since a busy machine does less in the same time. */
+const PROLONGED_MS_MAX = 120000;
+
 /* Two processes of each kind. The npm package seldom gets a lock that is free only briefly, so it
  * shares the first lock with fewer of ours. It stays away from the last one, so that one lock is
  * seen without it. */
@@ -110,7 +113,10 @@ async function hitProcesses(run, isOver)
 
 async function play(run, isOver)
 {
-    await Promise.all([changeWeather(run, isOver), hitProcesses(run, isOver)]);
+    const hasMetNeeds = () => Object.values(NEEDS).every(need => run.history.records.some(need));
+    const isDone = () => isOver() && (hasMetNeeds() || run.history.now() >= PROLONGED_MS_MAX);
+
+    await Promise.all([changeWeather(run, isDone), hitProcesses(run, isDone)]);
     await sleep(3 * run.lease_ms); /* the latest request is two leases late */
 }
 
