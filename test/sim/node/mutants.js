@@ -3,7 +3,8 @@
 
 const { PROMISES } = require("./promises.js");
 
-/** @type {(import("./package.js").Change & { name: string, breaks: string })[]} */
+/** The search for a rare bug begins at its "seed", which has found it before. That only saves time.
+ * @type {(import("./package.js").Change & { name: string, breaks: string, seed?: number })[]} */
 const MUTANTS = [
     {
         name: "a takeover keeps the token",
@@ -14,6 +15,7 @@ const MUTANTS = [
     },
     {
         name: "withLock works under an expired lock",
+        seed: 60,
         breaks: PROMISES.startsHeld,
         file: "lock.js",
         from: "if (lock.remainingMs === 0)",
@@ -21,6 +23,7 @@ const MUTANTS = [
     },
     {
         name: "the lease counts from the reply",
+        seed: 60,
         breaks: PROMISES.oneHolder,
         file: "own-client/own-client.js",
         from: "this.#leaseStart = sent;",
@@ -42,6 +45,7 @@ const MUTANTS = [
     },
     {
         name: "the signal does not watch the lease",
+        seed: 45,
         breaks: PROMISES.signalInTime,
         file: "acquisition/acquisition.js",
         from: "!this.impl.reportsExpiry",
@@ -49,6 +53,7 @@ const MUTANTS = [
     },
     {
         name: "a hanging heartbeat goes unnoticed",
+        seed: 93,
         breaks: PROMISES.lostInTime,
         file: "own-client/own-client.js",
         from: "this.#ticker.start();",
@@ -63,6 +68,7 @@ const MUTANTS = [
     },
     {
         name: "a late refusal is a second loss",
+        seed: 389,
         breaks: PROMISES.toldOnce,
         file: "own-client/own-client.js",
         from: "if (!this.isRenewing) /*",
@@ -84,6 +90,7 @@ const MUTANTS = [
     },
     {
         name: "a failing heartbeat is repeated beyond the lease",
+        seed: 58,
         breaks: PROMISES.lostAtTheEnd,
         file: "own-client/heartbeat.js",
         from: "lock.remainingMs < TICK_MS && ",
@@ -98,6 +105,7 @@ const MUTANTS = [
     },
     {
         name: "a failing heartbeat gives no warning",
+        seed: 58,
         breaks: PROMISES.riskFirst,
         file: "own-client/heartbeat.js",
         from: "config.leaseDurationMs / 3",
@@ -112,6 +120,7 @@ const MUTANTS = [
     },
     {
         name: "a throttled write is not repeated",
+        seed: 100,
         breaks: PROMISES.oneFaultIsHidden,
         file: "own-client/request.js",
         from: "this.#method !== \"get\"",
@@ -133,6 +142,7 @@ const MUTANTS = [
     },
     {
         name: "a takeover writes the marks from before its wait",
+        seed: 156,
         breaks: PROMISES.marksStay,
         file: "own-client/waiter.js",
         from: "{ ...now, guid: item.guid, fencingToken: item.fencingToken }",
@@ -168,6 +178,7 @@ const MUTANTS = [
     },
     {
         name: "ensure is content with any heartbeat",
+        seed: 58,
         breaks: PROMISES.ensureIsTrue,
         file: "own-client/own-client.js",
         from: "isHeld && this.remainingMs < ms;",
@@ -175,6 +186,7 @@ const MUTANTS = [
     },
     {
         name: "a refused release counts as a success",
+        seed: 74,
         breaks: PROMISES.successIsTrue,
         file: "own-client/own-client.js",
         from: "refusalOf(\"release\", error)",
@@ -189,6 +201,7 @@ const MUTANTS = [
     },
     {
         name: "an earlier call's unanswered write makes the lock busy",
+        seed: 125,
         breaks: PROMISES.busyIsTrue,
         file: "own-client/writes.js",
         from: "write.isUndo || !write.hasEnded",
@@ -203,6 +216,7 @@ const MUTANTS = [
     },
     {
         name: "acquireLocks waits for its releases beyond the hard timeout",
+        seed: 47,
         breaks: PROMISES.onTime,
         file: "lock-all.js",
         from: "waitWithin(deadline, ",
@@ -224,6 +238,7 @@ const MUTANTS = [
     },
     {
         name: "a lock that comes too late is kept",
+        seed: 47,
         breaks: PROMISES.lateLockFreed,
         file: "own-client/own-client.js",
         from: "this.#giveBack(this.#released, this.#released, write);",
