@@ -2,7 +2,7 @@
 add_executable(stress actions.c faults.c main.c process.c referee.c)
 target_link_libraries(stress PRIVATE test_support)
 foreach(store file table)
-    new_test(@${store} stress ${store} 6)
+    new_test(@${store} stress ${store})
     set_property(TEST ${test} PROPERTY RUN_SERIAL ON)
 endforeach()
 

@@ -5,7 +5,7 @@
 const assert = require("assert");
 const test = require("node:test");
 
-const { ROUNDS, SEED } = require("../support/sample.js");
+const { ROUNDS, SEED } = require("../../support/sample.js");
 const { LIMITS } = require("./limits.js");
 const { testSeeds } = require("./seeds.js");
 const { simulate } = require("./world.js");
