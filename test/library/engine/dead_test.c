@@ -28,7 +28,7 @@ static void open_store(struct fixture *f, int which)
     file.path = f->dir.file;
     assert_int_equal(ddblock_store_open_file(&file, &f->stores[which], NULL), DDBLOCK_OK);
     ddblock_client_options_init(&options);
-    options.lease_duration_ms = LEASE_MS;
+    options.lease_duration_ms = which == 0 ? LEASE_MS : 60000; /* the second must keep its lock */
     options.heartbeat_period_ms = 0; /* which is how a dead holder looks */
     assert_int_equal(ddblock_client_open(f->stores[which], &options, &f->clients[which], NULL),
                      DDBLOCK_OK);
@@ -136,6 +136,7 @@ TEST_WITH(an_acquisition_tells_when_it_can_take_over, set_up, tear_down)
 
     ddblock_acquire_options_init(&options);
     options.wait_ms = 0;
+    options.take_over_wait_ms = 0; /* on a busy machine, the holder already looks dead */
     assert_int_equal(ddblock_acquire_start(f->clients[1], &f->id, &options, &lock, NULL),
                      DDBLOCK_OK);
     assert_int_equal(ddblock_acquire_wait(lock, DDBLOCK_FOREVER, NULL), DDBLOCK_NOT_ACQUIRED);
