@@ -1,6 +1,6 @@
-set(test_seconds 40)
+set(test_seconds 50)
+set(test_places 2) # they start many processes
 add_tests()
-one_at_a_time(languages ${suites}) # they start many processes
 
 # The drivers that must be compiled.
 add_executable(languages_c drivers/driver.c)
