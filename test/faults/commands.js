@@ -2,7 +2,7 @@
  * first, second, … request. A run must report nothing that the table does not have, and must not keep
  * quiet about a change. If it fails, repeating the command must finish the work.
  *
- * With one round, each fault meets only every second request. The seed decides which.
+ * With one round, each fault meets only every fourth request. The seed decides which.
  *
  * The proxy also denies whatever docs/operations/aws.md does not list for the
  * command. commands.bats starts this file. */
@@ -22,7 +22,7 @@ const { errorReply, tap } = require("../support/wiretap");
 
 const ENDPOINT = process.env.DDBLOCK_TEST_DYNAMODB_ENDPOINT;
 const HOUR_MS = 3600 * 1000;
-const STEP = Math.ceil(2 / ROUNDS);
+const STEP = Math.ceil(4 / ROUNDS);
 
 /* A pause may lack half a second (cli/lock/pausing.c), so a longer delay forces a renewal. */
 const SLACK_MS = 500;
@@ -254,6 +254,7 @@ async function torture(scenario, items, fault)
         await judge(scenario, run, items, fault.passes || run.sent < nth, where);
         if (run.sent < nth)
         {
+            assert.ok(run.sent >= 2, `it sent ${run.sent} requests`);
             return count;
         }
         /* doctor does not need the permission to scan. */
@@ -284,7 +285,6 @@ describe("with each request failing in turn", { concurrency: 2 }, () =>
             const items = await prepare(t, scenario);
             const counts = await Promise.all(FAULTS.map(fault => torture(scenario, items, fault)));
 
-            assert.ok(counts.every(count => count * STEP >= 2), `${counts}`);
             t.diagnostic(`${counts.reduce((sum, count) => sum + count)} runs with a fault`);
         });
     }

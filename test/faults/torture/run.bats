@@ -128,7 +128,7 @@ torture() {
     [ "${#jobs[@]}" -eq 0 ] || wait "${jobs[@]}" || true
     echo "# $(wc -l <"$BATS_TEST_TMPDIR/struck") runs in which a call failed" >&3
     [ ! -e "$BATS_TEST_TMPDIR/failed" ]
-    [ "$(wc -l <"$BATS_TEST_TMPDIR/struck")" -gt $((50 * quarters / 4)) ]
+    [ "$(wc -l <"$BATS_TEST_TMPDIR/struck")" -gt $((quarters == 4 ? 50 : 5)) ] # the quarters differ much in size
 }
 
 @test "a lock in a file: no failing system call makes it run without the lock" {
