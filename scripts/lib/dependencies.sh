@@ -383,8 +383,18 @@ apt_source() {
 install_npm_packages() {
     local dir=${1-test/support/npm}
     ! cmp -s "$dir/package-lock.json" "$dir/node_modules/.installed-lock" || return 0
-    step "Installing the packages of $dir" npm --prefix "$dir" ci --ignore-scripts --no-audit --no-fund
+    step "Installing the packages of $dir" npm --prefix "$dir" ci --include=dev --ignore-scripts --no-audit --no-fund
     cp "$dir/package-lock.json" "$dir/node_modules/.installed-lock"
+}
+
+# Installs only the AWS SDK of bindings/node/test, which is a small part of its packages, unless it has them all already.
+install_aws_sdk() {
+    local dir=bindings/node/test marker
+    for marker in .installed-lock .installed-sdk; do
+        ! cmp -s "$dir/package-lock.json" "$dir/node_modules/$marker" || return 0
+    done
+    step 'Installing the AWS SDK for Node.js' npm --prefix "$dir" ci --omit=dev --ignore-scripts --no-audit --no-fund
+    cp "$dir/package-lock.json" "$dir/node_modules/.installed-sdk"
 }
 
 # is_usable_venv DIR: its programs name their Python and the place in which it was made, and either may be gone. Python

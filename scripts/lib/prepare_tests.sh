@@ -26,21 +26,29 @@ build_tests() {
     ! $has_suites || [ "$preset" = release-tests ] || build release-tests "${PROGRAMS[@]}"
 }
 
-# Installs the npm and Python packages and the servers that the selected tests need.
+# Installs the npm and Python packages and the servers that the selected tests need. Those of a plain scripts/test need fewer.
 install_for_selected_tests() {
     install_emulators
     install_python_packages test
+    if $is_default; then
+        install_aws_sdk
+        return
+    fi
     install_npm_packages bindings/node/test
-    [ "$install_debian_packages" != install_for_default_tests ] || return 0
     install_python_packages backend
     step 'Unpacking promtool' unpack_promtool
     step 'Unpacking PostgreSQL' unpack_postgresql
 }
 
+# are_offline PRESET TEST…: whether they all run without an emulator and without a download.
+are_offline() {
+    ! list_tests "$1" --label-exclude '^offline$' | cut -d ' ' -f 2 | grep -Fxf <(printf '%s\n' "${@:2}") >/dev/null
+}
+
 # prepare_selected_tests PRESET
 prepare_selected_tests() {
     local installer
-    if [ -z "$(list_tests "$1" --label-exclude '^offline$' | cut -d ' ' -f 2 | grep -Fx "$(printf '%s\n' "${selected_tests[@]}")")" ]; then
+    if are_offline "$1" "${selected_tests[@]}"; then
         export DDBLOCK_TEST_EMULATOR=none
         build_tests "$1" "${selected_tests[@]}"
         return
