@@ -73,8 +73,9 @@ logged_ctest() {
         sed --unbuffered -En -e "w $dir/ctest.log" -e '\|^ *([0-9]+/[0-9]+)? +Test +#|p'
     status=${PIPESTATUS[0]}
     build=$(sed -n '/^Test project /{s///p;q}' "$dir/ctest.log")
-    awk '/^[0-9]+\/[0-9]+ Test: / { name = $3 } !/^Command: / { print name ": " $0 }' \
-        "$build/Testing/Temporary/LastTest.log" >"$dir/output.log" || status=1
+    awk '/^[0-9]+\/[0-9]+ Test: / { name = $3 } !/^Command: / { print name ": " $0 } END { exit name == "" }' \
+        "$build/Testing/Temporary/LastTest.log" >"$dir/output.log" ||
+        { status=1; echo "The tests' output is missing from $build/Testing. Has another ctest run there?" >&2; }
     [ "$status" -eq 0 ] || grep -avE '^ *[0-9]+/[0-9]+ Test .* Passed |^ +Start +[0-9]+: ' "$dir/ctest.log" >&2
     die_of_proven_faults "$dir"
     return "$status"

@@ -202,3 +202,9 @@ END
     run -1 run_tests p quick
     [[ $output == *$'did not run:\nsome: a lock: not optional: no tool\nsome: without_a_reason' ]]
 }
+
+@test "a run fails if the tests' output is lost, since it could hide a broken promise" {
+    with_tests replacing 'ctest --show-only'
+    run -1 run_tests p quick
+    [[ $output == *"output is missing"* ]]
+}
