@@ -19,6 +19,17 @@ teardown() {
     [ -z "${pid:-}" ] || kill "$pid" 2>/dev/null || true
 }
 
+# on_sample STORY: with a table, and in more than one round with a file too. test/sim/properties shows that the stores
+# agree on jobs.
+on_sample() {
+    if [ "${DDBLOCK_TEST_ROUNDS:-1}" -gt 1 ]; then
+        on_both "$1"
+    else
+        use_dynamodb
+        "$1"
+    fi
+}
+
 # on_both STORY: once with a file, and once with a table.
 on_both() {
     use_file
