@@ -1,8 +1,8 @@
 # held_since.bats - the time of the acquisition in "show", "list", "break", "watch" and a waiter's line.
 
-load helpers
-load terminal
-load wall_clock
+load ../../cli/helpers
+load ../../cli/terminal
+load ../../cli/wall_clock
 
 setup() {
     use_empty_file

@@ -1,8 +1,8 @@
 # week.bats - a week of eight daily jobs on two servers, with a wall clock that jumps from one night to the next. Each
 # morning, "ddblock jobs" alone must tell what has happened.
 
-load helpers
-load wall_clock
+load ../../cli/helpers
+load ../../cli/wall_clock
 
 setup() {
     cd "$BATS_TEST_TMPDIR" || return

@@ -2,7 +2,7 @@
 # cost.bats - what the tool costs: memory while it holds a lock, time for a run. Measured on
 # the release build; the sanitizers of the dev build cost more than the tool does.
 
-load ../support/common
+load ../../support/common
 
 setup() {
     need_release_build

@@ -2,7 +2,7 @@
 # etcdctl lock: each is a test here, with the number of the issue or pull request where it has one.
 # shellcheck disable=SC2016 # the inner shells expand
 
-load helpers
+load ../../cli/helpers
 
 setup() {
     use_file
