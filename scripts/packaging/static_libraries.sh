@@ -10,7 +10,7 @@
 #            src/network/lookup_name.c, src/passwd/getpw_a.c. We patch its resolver and its malloc: musl-*.patch.
 #   glibc    for what Python and Node.js load. The compiler is Zig's, which can link for glibc 2.17.
 
-MUSL_PATCHES=("$PWD"/scripts/musl-{resolver,malloc}.patch)
+MUSL_PATCHES=("$PWD"/scripts/packaging/musl-{resolver,malloc}.patch)
 RELEASE=trixie # with the OpenSSL that is maintained longest, and a musl that asks again by TCP
 
 # The protection that CMakeLists.txt gives our own code, for the libraries too: they parse what comes from the network.
