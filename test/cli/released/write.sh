@@ -19,7 +19,7 @@ disguise_machine() {
     cd /var/lib
     echo 00000000-1111-4222-8333-444444444444 >boot_id
     mount --bind boot_id /proc/sys/kernel/random/boot_id
-    cc -shared -fPIC "$HERE/../../chaos/wall_clock.c" -o wall_clock.so
+    cc -shared -fPIC "$HERE/../../faults/chaos/wall_clock.c" -o wall_clock.so
     unset XDG_STATE_HOME AWS_CONFIG_FILE AWS_SHARED_CREDENTIALS_FILE
     export HOME=/var/lib USER=alice LOGNAME=alice TZ=UTC DDBLOCK_OWNER_NAME=alice
     export AWS_ACCESS_KEY_ID=RELEASED$RANDOM$RANDOM

@@ -1,6 +1,6 @@
 # alarms_test.yml - which alarm goes off, and on what: promtool test rules alarms_test.yml
 rule_files:
-  - ../../templates/alarms.yml
+  - ../../../templates/alarms.yml
 
 evaluation_interval: 5m
 

@@ -5,9 +5,9 @@ load ../../docs/helpers
 
 setup() {
     cd "$BATS_TEST_TMPDIR"
-    mkdir -p build/release/{cli,examples} test tmp
+    mkdir -p build/release/{cli,examples} test/support tmp
     cp -r "$ROOT"/{scripts,examples} .
-    ln -s "$ROOT/test/support/npm" test
+    ln -s "$ROOT/test/support/npm" test/support
     ln -s "$DDBLOCK" build/release/cli
     ln -s "$BUILD"/examples/example_{first_lock_in_file,table,holder} build/release/examples
     DEMO=(env "TMPDIR=$PWD/tmp" scripts/demo --built)

@@ -7,7 +7,7 @@ load ../../cli/aws/front
 setup() {
     need_emulator
     cd "$ROOT"
-    cp -r --parents CMakePresets.json scripts test/{release/aws,support} "$BATS_TEST_TMPDIR"
+    cp -r --parents CMakePresets.json scripts test/release/aws test/support/*.* "$BATS_TEST_TMPDIR" # without the npm packages
     cd "$BATS_TEST_TMPDIR"
     mkdir -p build/release/{cli,test}
     ln -s "$BUILD"/test/live_{signer,requests} build/release/test
@@ -121,7 +121,7 @@ is_clean() {
     with_suite 'env | grep ^AWS_; for table in "$OTHERS" "arn:aws:dynamodb:us-east-1:123456789012:table/$OTHERS"; do
         "$DDBLOCK" run --table "$table" a -- true || true; done; echo "not ok 1 a case"; false'
     run -1 "${RUN[@]}"
-    [[ $output == *'the relay refuses'*'Verdict: FAILED'*'Suites that failed: 1'*'_test: a case'* ]]
+    [[ $output == *'the relay refuses'*'Verdict: FAILED'*'Suites that failed: 1'*'_test.js: a case'* ]]
     [[ $output != *hidden-* && ${output#*Verdict} != *123456789012* ]]
     is_clean
 }

@@ -48,7 +48,7 @@ function vitest(pool)
 async function runWith(runner, shell, settings)
 {
     const { stdout, stderr } = await promisify(execFile)(process.execPath, runner(shell.HOME),
-        { cwd: __dirname, env: { ...shell, SETTINGS: JSON.stringify(settings) } });
+        { cwd: path.dirname(ROOT), env: { ...shell, SETTINGS: JSON.stringify(settings) } });
 
     return stdout + stderr;
 }
