@@ -26,9 +26,10 @@ $built || build release-tests sim_mutants
 
 # row NAME: runs it, and prints its row of the table.
 row() {
-    local name=$1 what option seed found
-    IFS='|' read -r _ _ _ what option < <(test/sim/mutate.sh table "$LIST" | grep "^$name|")
-    found=$(build/release/mutants/"$name" ${option:+"$option"} --seeds "$SEEDS" --quiet 2>&1) && found=''
+    local name=$1 what options seed found
+    IFS='|' read -r _ _ _ what options < <(test/sim/mutate.sh table "$LIST" | grep "^$name|")
+    # shellcheck disable=SC2086 # no option has a space
+    found=$(build/release/mutants/"$name" $options --seeds "$SEEDS" --quiet 2>&1) && found=''
     # "seed 12: promise 2, one believer, is broken: two clients believe that they hold the lock (acquisition 3)"
     seed=$(printf '%s\n' "$found" | sed -n 's/^seed \([0-9]*\): .*/\1/p')
     found=$(printf '%s\n' "$found" | sed -n 's/^seed [0-9]*: \(.*\)$/\1/p' |
