@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # check.sh - runs the models in model/ with the model checker Spin.
 #
-#     model/check.sh            what CI runs: about a minute on two cores, 1 GiB for each
+#     model/check.sh            all but the largest runs: a few minutes on two cores, 1 GiB for each
+#     model/check.sh --sample   what CI runs: most of those that must hold, or all if DDBLOCK_TEST_ROUNDS is above 1
 #     model/check.sh --full     larger bounds as well: hours, up to 16 GiB
 #     model/check.sh NAME…      only these runs, of those in model/runs
 #     model/check.sh --moves    only compares the model's moves with those of src/core
@@ -77,7 +78,7 @@ check() (
     mkdir -p "$dir"
     cd "$dir"
     [ "$2" = holds ] || { flags=-O0 limits='-m1000000 -w22'; }
-    [ "$1" = ci ] || limits='-m40000000 -w28'
+    [ "$1" != full ] || limits='-m40000000 -w28'
     [[ $4 != *hash-compact* ]] || flags+=' -DHC4'
     compile "${4%hash-compact}" "$flags" || { echo 'does not compile||||' >result; exit; }
     [ "$1" = full ] || ulimit -v $((4 * 1024 * 1024))
@@ -135,10 +136,23 @@ compare_with_runs() {
     printf 'Each of them was made in a run that holds.\n'
 }
 
+check_sample() {
+    check_all '^ci\|' "$(usable_cores)"
+    report '^ci\|'
+}
+
+check_usual_runs() {
+    compare_with_code
+    rm -rf "$WORK_DIR"/holds-* "$WORK_DIR"/fails-*
+    check_all '^(ci|release)\|' "$(usable_cores)"
+    report '^(ci|release)\|'
+    compare_with_runs
+}
+
 # story NAME: an error of a run that has to fail, by ever deeper searches.
 story() {
     local options depth
-    options=$(wanted_runs '^[cf][^|]*\|fails\|[^|]*\|-D' | awk -F'|' -v "name=$1" '$3 == name { print $4 }')
+    options=$(wanted_runs '^[a-z]+\|fails\|[^|]*\|-D' | awk -F'|' -v "name=$1" '$3 == name { print $4 }')
     [ -n "$options" ] || die "no such run: $1"
     rm -rf "$WORK_DIR/story"
     mkdir -p "$WORK_DIR/story"
@@ -160,18 +174,13 @@ has_command spin || [ "${1:-}" = --moves ] || { echo 'SKIPPED the model: spin is
 case "${1:-}" in
 --moves) compare_with_code ;;
 --story) story "${2:?--story NAME}" ;;
-'')
-    compare_with_code
-    rm -rf "$WORK_DIR"/holds-* "$WORK_DIR"/fails-*
-    check_all '^ci\|' "$(usable_cores)"
-    report '^ci\|'
-    compare_with_runs
-    ;;
+--sample) if [ "${DDBLOCK_TEST_ROUNDS:-1}" -gt 1 ]; then check_usual_runs; else check_sample; fi ;;
+'') check_usual_runs ;;
 --full) # one at a time, for their memory
-    check_all '^(ci|full)\|' 1
-    report '^(ci|full)\|'
+    check_all '^(ci|release|full)\|' 1
+    report '^(ci|release|full)\|'
     ;;
--*) die 'usage: model/check.sh [--full | --moves | --story NAME | NAME…]' ;;
+-*) die 'usage: model/check.sh [--sample | --full | --moves | --story NAME | NAME…]' ;;
 *)
     runs="^[a-z]+\|[a-z]+\|($(IFS='|'; echo "$*"))\|"
     check_all "$runs" 1
