@@ -1,3 +1,3 @@
 set(test_labels offline)
 add_tests()
-link_with_simulator(release_docs_capacity_test)
+link_with_simulator(release_docs_simulated_capacity_test)

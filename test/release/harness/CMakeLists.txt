@@ -1,6 +1,6 @@
 set(test_seconds 120)
 set(test_places 1)
-set(test_labels offline)
+set(test_labels offline threads)
 add_tests()
 
 # A test in C for environment.bats.

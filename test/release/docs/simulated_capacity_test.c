@@ -1,4 +1,4 @@
-/* capacity_test.c - holds and waits on a simulated clock, and compares the capacity units with the
+/* simulated_capacity_test.c - holds and waits on a simulated clock, and compares the capacity units with the
  * tables of docs/operations/costs.md and ddblock-capacity(7).
  *
  * The programs call the public functions. A store in memory stands in for the table, and the units
