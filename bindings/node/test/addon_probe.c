@@ -1,6 +1,6 @@
 /* addon_probe.c - refuses resources to Node's addon, and counts those that it has not given back.
  *
- * It is linked with the addon's own objects, for node_resources.test.js. So it sees neither the
+ * It is linked with the addon's own objects, for resources.test.js. So it sees neither the
  * calls of Node.js nor those inside the library, which test/faults/torture covers. */
 #include <errno.h>
 #include <stdatomic.h>

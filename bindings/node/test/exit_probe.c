@@ -1,4 +1,4 @@
-/* exit_probe.c - a second addon, with which node_exit.test.js watches the end of a process. */
+/* exit_probe.c - a second addon, with which exit.test.js watches the end of a process. */
 #include <node_api.h>
 #include <stdio.h>
 #include <unistd.h>

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# node_types.bats - TypeScript accepts the programs that use the package for Node.js.
+# types.bats - TypeScript accepts the programs that use the package for Node.js.
 
 load ../../../test/support/common
 

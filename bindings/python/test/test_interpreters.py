@@ -1,4 +1,4 @@
-"""Sub-interpreters. frameworks/test_mod_wsgi.py has those of a real server."""
+"""Sub-interpreters. release/test_mod_wsgi.py has those of a real server."""
 
 import sys
 import textwrap

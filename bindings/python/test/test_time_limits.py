@@ -1,4 +1,4 @@
-"""Exceptions from outside that come as a thread starts. frameworks/ has Dramatiq and uWSGI."""
+"""Exceptions from outside that come as a thread starts. release/ has Dramatiq and uWSGI."""
 
 from typing import Callable
 

@@ -1,5 +1,5 @@
-/* waiter_test.c - calls that wait run the store's loop in their own thread: how the program
- * notices that, and which thread runs it when they do not. */
+/* dynamodb_waiter_test.c - calls that wait run the store's loop in their own thread: how the
+ * program notices that, and which thread runs it when they do not. */
 #include <pthread.h>
 #include <signal.h>
 #include <sys/time.h>

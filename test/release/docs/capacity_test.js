@@ -1,6 +1,6 @@
 /* capacity_test.js - counts the requests of an hour's wait in Node.js without the addon, and compares them with
  * ddblock-capacity(7). The clock is simulated, and a mock stands in for a table whose lock is always busy.
- * test/release/docs/capacity_test.c has the page's other rows. */
+ * simulated_capacity_test.c has the page's other rows. */
 "use strict";
 
 const assert = require("assert");

@@ -1,5 +1,5 @@
-/* simulated_capacity_test.c - holds and waits on a simulated clock, and compares the capacity units with the
- * tables of docs/operations/costs.md and ddblock-capacity(7).
+/* simulated_capacity_test.c - holds and waits on a simulated clock, and compares the capacity units
+ * with the tables of docs/operations/costs.md and ddblock-capacity(7).
  *
  * The programs call the public functions. A store in memory stands in for the table, and the units
  * come from the library's own count of its requests. test/release/docs/capacity_test.js has the row

@@ -1,4 +1,4 @@
-/* seeds_test.c - the rules under random orders of signals, exits, stops, losses and time limits.
+/* supervisor_test.c - the rules under random signals, exits, stops, losses and time limits.
  *
  * DDBLOCK_JOB_ROUNDS=N tries N times as many seeds. A failure prints its seed and its trace. */
 #include "unit/supervisor/promises.h"
