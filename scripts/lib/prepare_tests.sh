@@ -14,9 +14,9 @@ PROGRAMS=({src,cli,bindings/{node,python},examples,bench}/all suite_helpers)
 build_tests() {
     local preset=$1 test target targets=() has_suites=false
     local -A is_target=()
-    for target in $(sed -n 's/^build \(\w*\): phony.*/\1/p' "build/${preset%-tests}/build.ninja"); do
+    while read -r target; do
         is_target[$target]=yes
-    done
+    done < <(sed -n 's/^build \(\w\+\): phony.*/\1/p' "build/${preset%-tests}/build.ninja")
     for test in "${@:2}"; do
         target=$(target_of "$test")
         if [ -n "${is_target[$target]-}" ]; then targets+=("$target"); else has_suites=true; fi

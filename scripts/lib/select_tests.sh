@@ -50,7 +50,8 @@ select_tests() {
         for path in "${paths[@]}"; do
             is_named_by "$name" "$path" || continue
             was_found[$path]=yes
-            [[ -n ${is_allowed[$name]-} && -z ${is_selected[$name]-} ]] && ! is_excepted "$name" || continue
+            [[ -n ${is_allowed[$name]-} && -z ${is_selected[$name]-} ]] || continue
+            ! is_excepted "$name" || continue
             is_selected[$name]=yes
             numbers+=,$number
             selected_tests+=("$name")
