@@ -120,7 +120,7 @@ describe("a waiter", { skip: !ENDPOINT, concurrency: true }, () =>
         let polls = 0;
         const { ddblock } = await tap(t, ENDPOINT, (operation, parameters, send) =>
             operation === "GetItem" && ++polls > 1 ? THROTTLED : send(parameters));
-        const { status, output } = await ddblock(`run --wait 6s --poll 100ms ${lock} -- true`).ended;
+        const { status, output } = await ddblock(`run --wait 20s --poll 100ms ${lock} -- true`).ended;
 
         assert.equal(status, 75, output);
         assert.match(output, /the lock is held by .*the last request failed.*throttled/);
