@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false # a misplaced space should not hide a failed test
       matrix:
-        part: ${{ fromJSON(inputs.parts || '["lint", "test", "sanitized", "simulated", "threads"]') }}
+        part: ${{ fromJSON(inputs.parts || '["lint", "plain", "sanitized", "simulated", "threads"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     container:
