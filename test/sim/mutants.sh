@@ -38,7 +38,7 @@ row() {
 }
 
 table=$(
-    printf '| mutant | what is planted | first seed | found by |\n| --- | --- | --- | --- |\n'
+    printf '| mutant | what is planted | seed | found by |\n| --- | --- | --- | --- |\n'
     for name in "${names[@]}"; do
         row "$name"
     done

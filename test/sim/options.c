@@ -23,7 +23,7 @@ static const char usage[] =
     "  --clients N     1 to 5 processes of ours (default: 2 to 5, by the seed)\n"
     "  --minutes M     of faults in each world, 1 to 60 (default: seconds, by the seed)\n"
     "  --mutant NAME   the code with a planted bug of test/sim/mutants.txt; build the target\n"
-    "                  mutants first\n"
+    "                  sim_mutants first\n"
     "  --workers N     processes to run them in (default: one for each processor)\n"
     "  --no-shrink     does not look for a shorter history of a violation\n"
     "  --quiet         prints one line\n"
