@@ -40,7 +40,7 @@ const MUTANTS = [
         name: "a heartbeat keeps the guid",
         breaks: PROMISES.oneHolder,
         file: "own-client/own-client.js",
-        from: "newGuid(config.dynamodb)",
+        from: "newGuid()",
         to: "this.guid"
     },
     {

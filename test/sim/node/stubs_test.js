@@ -168,12 +168,9 @@ test("withLock runs its work if the clock returns nothing", () => assertPrints(`
     performance.now = () => {};
     console.log(await open({}, { heartbeatPeriodMs: 0 }).withLock("a", () => "worked"));`, "worked\n"));
 
-test("the guid is what randomBytes returns", () => assertPrints(`
+/* If they were equal, the delete of a refused waiter would free the holder's lock. */
+test("two acquisitions write different guids even if randomBytes is constant", () => assertPrints(`
     require("crypto").randomBytes = size => Buffer.alloc(size, 7);
-    open({ put: ({ Item }) => console.log(Item.guid.equals(Buffer.alloc(64, 7))) }).acquireLock("a");`, "true\n"));
-
-test("copies of a snapshot, whose own randomBytes gives the same bytes, write different guids", () => assertPrints(`
-    require("crypto").randomBytes = function randomBytes(size) { return Buffer.alloc(size, 7); };
     const guids = [];
     const client = open({ put: ({ Item }) => guids.push(Item.guid) === 2 && console.log(guids[0].equals(guids[1])) });
 
