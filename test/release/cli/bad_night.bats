@@ -219,7 +219,7 @@ on_small_disk() {
     has_capability SYS_ADMIN || namespace+=(--map-root-user)
     "${namespace[@]}" true || skip "needs root: no user namespace to test with"
     mkdir disk
-    "${namespace[@]}" bash -euxc "$(declare -f wait_until fill_disk waits_for_space "$1")
+    "${namespace[@]}" bash -euxc "$(declare -f wait_until poll_until nap fill_disk waits_for_space "$1")
         mount -t tmpfs -o size=6m none disk
         $1" 3>&-
 }
