@@ -138,7 +138,7 @@ static void lose_refused(void *user, const struct refused_fences *fences)
 
 /* ------------------------------------------------------------------ turns */
 
-static bool is_stopped(struct ddblock_lock *const *locks, size_t count)
+bool commit_is_stopped(struct ddblock_lock *const *locks, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         if (locks[i]->client->commits_stopped) {
@@ -156,7 +156,7 @@ static ddblock_status stopped_error(ddblock_error *error)
 
 ddblock_status commit_check(struct ddblock_lock *const *locks, size_t count, ddblock_error *error)
 {
-    if (is_stopped(locks, count)) {
+    if (commit_is_stopped(locks, count)) {
         return stopped_error(error);
     }
     for (size_t i = 0; i < count; i++) {
@@ -236,7 +236,7 @@ void commits_stop(struct ddblock_client *client)
     engine_lock(client->engine);
     client->commits_stopped = true;
     LIST_EACH (struct commit, commit, &client->engine->commits, link) {
-        if (is_stopped(commit->locks, commit->count)) {
+        if (commit_is_stopped(commit->locks, commit->count)) {
             commit_interrupt(commit->locks, commit->count, commit->stop);
         }
     }
@@ -270,7 +270,7 @@ static ddblock_status run_until_stopped(struct ddblock_lock *const *locks, size_
                                              : send_in_turn(&commit, exchange, reply, error);
         list_remove(&engine->commits, &commit.link);
     }
-    if (is_stopped(locks, count) &&
+    if (commit_is_stopped(locks, count) &&
         (status == DDBLOCK_UNAVAILABLE || status == DDBLOCK_THROTTLED)) {
         status = stopped_error(error);
     }

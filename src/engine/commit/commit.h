@@ -13,6 +13,9 @@ enum commit_turn { COMMIT_AWAITS_ITS_TURN, COMMIT_HAS_ITS_TURN };
 ddblock_status commit_run(struct ddblock_lock *const *locks, size_t count, struct exchange exchange,
                           enum commit_turn turn, ddblock_reply **reply, ddblock_error *error);
 
+/* True if the client of one of these locks has stopped its commits. With the mutex held. */
+bool commit_is_stopped(struct ddblock_lock *const *locks, size_t count);
+
 /* Fails if a commit need not wait for its turn, because its client's commits have been stopped or
  * the release of a lock has begun. With the mutex held. */
 ddblock_status commit_check(struct ddblock_lock *const *locks, size_t count, ddblock_error *error);

@@ -119,15 +119,18 @@ static ddblock_status check_waiting(const struct started_send *self, ddblock_err
     return senders > 0 ? exchange_pool_was_busy(senders, error) : no_thread_error(error);
 }
 
+/* A commit that ddblock_client_stop_commits has already stopped does not count as cancelled. */
 static void stop_sender(struct started_send *self)
 {
     struct ddblock_call *call = &self->call;
+    bool was_stopped = commit_is_stopped(call->locks, call->count);
 
     commit_interrupt(call->locks, call->count, &self->stop);
     while (self->stage != STAGE_OVER) {
         (void)blocking_sleep(engine_of_send(self), &self->cancellers, INSTANT_NEVER);
     }
-    if (call->result.status == DDBLOCK_UNAVAILABLE || call->result.status == DDBLOCK_THROTTLED) {
+    if (!was_stopped &&
+        (call->result.status == DDBLOCK_UNAVAILABLE || call->result.status == DDBLOCK_THROTTLED)) {
         (void)call_cancelled(&call->result);
     }
 }

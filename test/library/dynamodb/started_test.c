@@ -392,6 +392,23 @@ TEST_ON_MAIN_EMULATOR(a_call_behind_busy_senders_times_out_or_is_stopped)
     end();
 }
 
+/* The commit is in doubt only if the stop meets it during an attempt. */
+TEST_ON_MAIN_EMULATOR(a_stopped_commit_does_not_count_as_cancelled_if_it_is_finished_at_once)
+{
+    ddblock_status status;
+
+    begin(*state);
+    fault_proxy_tell(&table.proxy, "on TransactWriteItems 1+ refuse 400");
+    start_commit(&calls[0], 0, LONG_MS);
+    (void)fault_proxy_await(&table.proxy, "faults", 2);
+    ddblock_client_stop_commits(client);
+    status = ddblock_call_finish(calls[0].call, NULL, &error);
+    if (status != DDBLOCK_IN_DOUBT) {
+        expect_status(status, DDBLOCK_UNAVAILABLE, &error);
+    }
+    end();
+}
+
 TEST_ON_MAIN_EMULATOR(senders_end_when_they_are_idle_and_a_start_needs_one)
 {
     size_t before;
