@@ -10,10 +10,12 @@ const support = require("./support.js");
 const { tap } = require(`${support.ROOT}/test/support/wiretap.js`);
 const { testEachWay } = require("./twins.js");
 const { FailClosed, FailOpen } = require(support.PACKAGE);
+const { descriptorLimit } = require("../lib/pool/descriptors.js");
 
 const { DynamoDB } = require(path.join(__dirname, "node_modules", "@aws-sdk", "client-dynamodb"));
 
 const dynamodb = support.documentClient();
+const FULL_RATE = { skip: descriptorLimit() < 6400 && "optional: needs a limit of 6,400 open files" };
 
 function open(more)
 {
@@ -138,7 +140,7 @@ test("many at once", async () =>
 });
 
 /* The table answers nothing until it has 50 reads. At that rate, 1,000 calls take 20 round trips. */
-test("50 reads are in flight at once, and each lock is read once", async t =>
+test("50 reads are in flight at once, and each lock is read once", FULL_RATE, async t =>
 {
     const ids = Array.from({ length: 50 }, (_, i) => `${i}`);
     const read = [];
@@ -158,7 +160,7 @@ test("50 reads are in flight at once, and each lock is read once", async t =>
     assert.deepStrictEqual(read.sort(), ids.sort());
 });
 
-test("a burst of hanging reads leaves connections for the locks", async t =>
+test("a burst of hanging reads leaves connections for the locks", FULL_RATE, async t =>
 {
     let reads = 0;
     const { env } = await tap(t, support.ENDPOINT, (operation, parameters, send) =>
@@ -175,6 +177,31 @@ test("a burst of hanging reads leaves connections for the locks", async t =>
     await client.close();
     await shows;
     assert.ok(readsBeside < 128, `${readsBeside} reads`);
+});
+
+/* A store keeps the sockets of a burst, and one that holds a lock is never disconnected. */
+test("bursts on twenty tables leave half of Lambda's descriptors to the program", async t =>
+{
+    const { env } = await tap(t, support.ENDPOINT, (operation, parameters, send) =>
+        (operation === "GetItem" ? support.sleep(10).then(() => ({ status: 200, body: "{}" })) : send(parameters)));
+    const { out, code } = await support.run(`
+        const fs = require("fs");
+        const support = require(process.env.SUPPORT);
+        const { FailOpen } = require(support.PACKAGE);
+        (async () => {
+            for (let i = 0; i < 20; i++) {
+                const dynamodb = support.place(process.env.TAP);
+                const client = new FailOpen({ dynamodb, lockTable: "locks", partitionKey: "id", leaseDurationMs: 600000 });
+                await client.acquireLock("beside burst " + i);
+                await Promise.all(Array.from({ length: 60 }, () => client.showLock("a")));
+            }
+            console.log(fs.readdirSync("/proc/self/fd").length);
+            process.exit();
+        })();
+    `, { env: { TAP: env.AWS_ENDPOINT_URL_DYNAMODB }, descriptors: 1024 });
+
+    assert.strictEqual(code, 0, out);
+    assert.ok(Number(out) < 512, `${out} descriptors`);
 });
 
 test("pending reads keep the process alive until their client is closed", async () =>

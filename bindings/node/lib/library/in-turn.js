@@ -6,9 +6,10 @@ const { descriptorLimit } = require("../pool/descriptors.js");
 /* A list or a break occupies a thread, so a program that breaks hundreds of locks must not make all calls at once. */
 const THREADS_MAX = 2;
 
-/* A show occupies a socket. Most of a store's 128 must stay free for heartbeats, and most descriptors for the program. */
+/* A show occupies a socket. Most of a store's 128 must stay free for heartbeats. Each store also keeps the sockets of its last
+ * burst, so the descriptors must suffice for many tables and worker threads, and for the program. */
 const SHOWS_MAX = 50;
-const DESCRIPTORS_FOR_A_SHOW = 16;
+const DESCRIPTORS_FOR_A_SHOW = 128;
 
 /** Returns a function that runs an action as soon as fewer than atOnceMax() others are under way.
  * @param {() => number} atOnceMax @returns {<T>(action: () => T | Promise<T>) => Promise<T>} */
