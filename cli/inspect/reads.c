@@ -40,7 +40,7 @@ static ddblock_id take_id(struct reads *reads, struct location *slot)
     return location_id(slot);
 }
 
-static ddblock_status read_first(struct reads *reads, struct stored_lock *ret_lock,
+static ddblock_status read_alone(struct reads *reads, struct stored_lock *ret_lock,
                                  ddblock_error *error)
 {
     struct location slot;
@@ -93,6 +93,14 @@ static void await_read(ddblock_client *client, const struct started_read *wanted
     }
 }
 
+static void cancel_window(struct reads *reads)
+{
+    for (size_t i = 0; reads->window != NULL && i < WINDOW; i++) {
+        (void)ddblock_call_finish(reads->window[i].call, NULL, NULL);
+        reads->window[i].call = NULL;
+    }
+}
+
 ddblock_status reads_next(struct reads *reads, struct stored_lock *ret_lock, ddblock_error *error)
 {
     size_t index = reads->returned++;
@@ -100,8 +108,8 @@ ddblock_status reads_next(struct reads *reads, struct stored_lock *ret_lock, ddb
     ddblock_status status;
 
     assert(index < reads->count);
-    if (index == 0) {
-        return read_first(reads, ret_lock, error);
+    if (index == 0 || reads->one_at_a_time) {
+        return read_alone(reads, ret_lock, error);
     }
     status = index == 1 ? open_window(reads, error) : DDBLOCK_OK;
     if (status != DDBLOCK_OK) {
@@ -112,6 +120,12 @@ ddblock_status reads_next(struct reads *reads, struct stored_lock *ret_lock, ddb
     }
     read = &reads->window[index % WINDOW];
     await_read(reads->client, read);
+    if (status_is_retryable(read->result.status)) {
+        cancel_window(reads);
+        reads->one_at_a_time = true;
+        reads->started = index;
+        return read_alone(reads, ret_lock, error);
+    }
     if (read->result.status == DDBLOCK_OK) {
         *ret_lock = read->lock;
     } else if (error != NULL) {
@@ -122,9 +136,7 @@ ddblock_status reads_next(struct reads *reads, struct stored_lock *ret_lock, ddb
 
 void reads_finish(struct reads *reads)
 {
-    for (size_t i = 0; reads->window != NULL && i < WINDOW; i++) {
-        (void)ddblock_call_finish(reads->window[i].call, NULL, NULL);
-    }
+    cancel_window(reads);
     ddblock_client_close(reads->client);
     free(reads->window);
     *reads = (struct reads){0};

@@ -2,7 +2,10 @@
  *
  * The first lock is read alone. So an outage or a denial usually costs no more than for one lock,
  * and neither does a search that ends at the first. Each later lock may have been read some time
- * before reads_next returns it, so a write that relies on it must be conditional. */
+ * before reads_next returns it, so a write that relies on it must be conditional.
+ *
+ * Reads that are sent together compete for the capacity of a throttled table. So once one of them
+ * has used up its tries, that lock and the rest are read one at a time. */
 #ifndef INSPECT_READS_H
 #define INSPECT_READS_H
 
@@ -25,6 +28,7 @@ struct reads {
     size_t count;
     size_t started;
     size_t returned;
+    bool one_at_a_time;
     ddblock_client *client;      /* NULL until the second lock is wanted */
     struct started_read *window; /* a ring, allocated at the same time */
 };

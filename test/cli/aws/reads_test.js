@@ -90,6 +90,25 @@ test("an error is reported once, for the first lock that has one", OPTIONS, asyn
     assert.equal(later.output, `ddblock: "a" has no recorded runs\n${one.output}`);
 });
 
+/* Reads that are sent together compete for a throttled table's capacity. Server errors are retried sooner than throttling. */
+test("once a read has used up its tries, it and the rest are read one at a time", OPTIONS, async t =>
+{
+    const run = await open(t);
+    const names = slots(20).sort();
+    const fail = times => (operation, key, pass) =>
+        (key === names[1] && times-- > 0 ? { ...errorReply("InternalServerError"), status: 500 } : pass());
+    const { status, output, reads } = await run(`jobs --json ${names.join(" ")}`, [1, 16], fail(4));
+
+    assert.equal(status, 1);
+    assert.deepEqual(output.match(/(?<=")a.*(?=" has no recorded runs)/g), names);
+    assert.deepEqual(reads.slice(1 + 16 + 3), names.slice(1));
+
+    const outage = await run(`jobs --json ${names.join(" ")}`, [], fail(Infinity));
+
+    assert.equal(outage.status, 69);
+    assert.equal(outage.reads.filter(key => key === names[1]).length, 8);
+});
+
 test("pause of a plain lock takes six round trips, and names the lowest used slot", OPTIONS, async t =>
 {
     const run = await open(t);
