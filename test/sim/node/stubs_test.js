@@ -169,8 +169,10 @@ test("withLock runs its work if the clock returns nothing", () => assertPrints(`
     console.log(await open({}, { heartbeatPeriodMs: 0 }).withLock("a", () => "worked"));`, "worked\n"));
 
 /* If they were equal, the delete of a refused waiter would free the holder's lock. */
-test("two acquisitions write different guids even if randomBytes is constant", () => assertPrints(`
+test("two acquisitions write different guids even if randomBytes and the clocks are constant", () => assertPrints(`
     require("crypto").randomBytes = size => Buffer.alloc(size, 7);
+    process.hrtime.bigint = () => 1n;
+    Date.now = () => 1;
     const guids = [];
     const client = open({ put: ({ Item }) => guids.push(Item.guid) === 2 && console.log(guids[0].equals(guids[1])) });
 

@@ -1,4 +1,4 @@
-/* in-turn.js - limits how many calls of this process show, list or break locks through the addon at the same time. */
+/* in-turn.js - limits how many calls of this thread show, list or break locks through the addon at the same time. */
 "use strict";
 
 const { descriptorLimit } = require("../pool/descriptors.js");
