@@ -294,6 +294,7 @@ static void keep_marked(struct listing *listing)
         if (listing->locks[i].stale) {
             listing->locks[kept++] = listing->locks[i];
         } else {
+            /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): it loses track of the copies above. */
             free(listing->locks[i].memory);
         }
     }
