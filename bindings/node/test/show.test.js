@@ -180,7 +180,7 @@ test("a burst of hanging reads leaves connections for the locks", FULL_RATE, asy
 });
 
 /* A store keeps the sockets of a burst, and one that holds a lock is never disconnected. */
-test("bursts on twenty tables leave half of Lambda's descriptors to the program", async t =>
+test("bursts on twenty stores leave half of Lambda's descriptors to the program", async t =>
 {
     const { env } = await tap(t, support.ENDPOINT, (operation, parameters, send) =>
         (operation === "GetItem" ? support.sleep(10).then(() => ({ status: 200, body: "{}" })) : send(parameters)));

@@ -102,7 +102,7 @@ test("a refused release of a fail-closed lock has succeeded only if it was repea
     }
 });
 
-test("copies of a snapshot, which draw the same random bytes, write different guids", async t =>
+test("an SDK client's guids differ and have 64 bytes, even if the random bytes are the same", async t =>
 {
     const client = new FailOpen({ ...TABLE, dynamodb: new Sdk(), leaseDurationMs: LEASE_MS });
 

@@ -179,6 +179,25 @@ test("two acquisitions write different guids even if randomBytes and the clocks 
     client.acquireLock("a");
     client.acquireLock("b");`, "false\n"));
 
+/* Each copy loads the package anew, so their counters are equal, like those of processes from one memory snapshot. */
+for (const difference of ["process.hrtime.bigint = () => 2n", "Date.now = () => 2", "Object.defineProperty(process, 'pid', { value: 0 })"])
+{
+    test(`copies that draw the same random bytes write different guids after ${difference}`, () => assertPrints(`
+        require("crypto").randomBytes = size => Buffer.alloc(size, 7);
+        process.hrtime.bigint = () => 1n;
+        Date.now = () => 1;
+        const firstGuid = () => new Promise(resolve =>
+        {
+            Object.keys(require.cache).forEach(file => delete require.cache[file]);
+            open({ put: ({ Item }) => resolve(Item.guid) }).acquireLock("a");
+        });
+        const first = await firstGuid();
+
+        console.log(first.equals(await firstGuid()));
+        ${difference};
+        console.log(first.equals(await firstGuid()));`, "true\nfalse\n"));
+}
+
 test("a fail-closed withLock works with fake timers that are numbers, as in Node.js 18", () => assertPrints(`
     require("timers").setTimeout = () => 1;
     const dynamodb = { get: succeed, put: succeed, delete: succeed };
