@@ -127,7 +127,7 @@ missing_for_release_tier() {
     missing_for_static_flags
 }
 
-# … of which test/release/install/combinations.bats needs these, since "pkg-config --static libcurl" lists them,
+# … of which the tests of static linking in test/release/install need these, since "pkg-config --static libcurl" lists them,
 missing_for_static_flags() {
     local entry
     for entry in libnghttp2 libidn2 librtmp libssh2:libssh2-1 libpsl krb5-gssapi:libkrb5 ldap:libldap libzstd \
