@@ -31,7 +31,7 @@ const struct way {
     {"acquire_start", returns_at_once,
      [](client &from, const char *id) { return from.acquire_start(id); }},
     {"never_wait", returns_at_once,
-     [](client &from, const char *id) { return std::move(from.acquire(id).never_wait()); }},
+     [](client &from, const char *id) { return from.acquire(id).never_wait(); }},
 };
 
 /* Runs a scope that returns the handle of a lock which it has released. */
